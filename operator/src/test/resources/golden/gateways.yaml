@@ -130,7 +130,7 @@ data:
   node.properties: |
     omnisql.gateway.members=orders-0.orders-peers.demo.svc:7000,orders-1.orders-peers.demo.svc:7000,orders-2.orders-peers.demo.svc:7000
     omnisql.peer.tls-configuration-name=cluster
-    omnisql.postgres.parameters.max_connections=500
+    omnisql.sql.max-clients=500
     omnisql.sql.default-read-level=leader
     omnisql.sql.tls-configuration-name=cluster
     omnisql.sql.tls-required=true

@@ -6,8 +6,10 @@ import io.omnisql.base.hba.HbaFile;
 import io.omnisql.base.hba.HbaRules;
 import io.omnisql.node.api.http.SqlService;
 import io.omnisql.node.replication.Replication;
+import io.omnisql.node.runtime.settings.ClientLimits;
 import io.omnisql.node.runtime.settings.Limits;
 import io.omnisql.node.runtime.settings.NodeConfig;
+import io.omnisql.node.session.Encryption;
 import io.omnisql.node.session.PgServer;
 import io.omnisql.postgres.server.ClientLog;
 import io.omnisql.postgres.server.PostgresParameters;
@@ -36,8 +38,10 @@ record ClientPorts(NodeParts parts, ComponentSettings settings) {
             Replication replication, ClientLog log, Periodic periodic, UnaryOperator<HbaRules> restriction) {
         NodeConfig config = parts.config();
         NodeConfig.Sql sql = config.sql();
-        int clientsMax =
-                PostgresParameters.connectionsMax(settings.postgresParameters()).orElse(Limits.CLIENTS_MAX);
+        Optional<Integer> maxConnections = PostgresParameters.connectionsMax(settings.postgresParameters());
+        Optional<Encryption> encryption = parts.certificates().ofSqlPort();
+        var limits = ClientLimits.of(
+                sql.maxClients(), maxConnections, settings.routerSecret() == null, encryption.isPresent());
         Optional<HbaFile> rules = ComponentSettings.hbaFile(config, parts.certificates());
         rules.ifPresent(file -> {
             file.watch(periodic);
@@ -48,12 +52,12 @@ record ClientPorts(NodeParts parts, ComponentSettings settings) {
                 sql.port(),
                 sql.defaultReadLevel(),
                 sql.timeout(),
-                clientsMax,
-                Math.max(clientsMax, Limits.UNAUTHENTICATED_MAX),
+                limits.clients(),
+                maxConnections.orElse(Limits.BACKENDS_MAX),
+                limits.unauthenticated(),
                 settings.routerSecret(),
                 () -> restriction.apply(rules.map(HbaFile::get).orElse(HbaRules.DEFAULT)));
-        return new PgServer(
-                parts.vertx(), port, parts.certificates().ofSqlPort().orElse(null), replication, log);
+        return new PgServer(parts.vertx(), port, encryption.orElse(null), replication, log);
     }
 
     void listen(PgServer server, EventLoops loops) throws IOException {

@@ -61,6 +61,7 @@ record ComponentSettings(
                         || NodePostgres.version(config.postgres()) == PostgresVersion.OF_ROUTERS,
                 PostgresVersion.KEY,
                 "a group of a sharded database needs PostgreSQL " + PostgresVersion.OF_ROUTERS);
+        require(config.sql().maxClients().orElse(1) > 0, "omnisql.sql.max-clients", "must be positive");
         NodePostgres.check(config.postgres());
         Duration drainTimeout = config.node().drainTimeout();
         require(

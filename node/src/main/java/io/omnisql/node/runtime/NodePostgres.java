@@ -86,14 +86,8 @@ record NodePostgres(
             throws IOException {
         var all = new HashMap<>(parameters);
         all.putAll(overrides);
-        // A client that is still authenticating may also have a PostgreSQL session.
         var settings = new PostgresServer.Settings(
-                files,
-                sockets,
-                Limits.CLIENTS_MAX + Limits.UNAUTHENTICATED_MAX,
-                all,
-                QuotedParameters.of(config.parameters()),
-                logsClientData);
+                files, sockets, Limits.BACKENDS_MAX, all, QuotedParameters.of(config.parameters()), logsClientData);
         return switch (config.mode()) {
             case EMBEDDED -> PostgresServer.embedded(settings, binaries());
             case EXTERNAL ->

@@ -138,7 +138,7 @@ final class Exchange {
     void announce(Request part) {
         parts++;
         effects.add(part.executed());
-        state.executing(part.executed());
+        state.executing(target, part.executed());
     }
 
     /** Appends the messages of a part that was announced. */

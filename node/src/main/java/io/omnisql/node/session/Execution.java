@@ -284,6 +284,9 @@ final class Execution {
     /** Continues a request that the thin path has sent, and of whose answer nothing has been taken. */
     void takeOver(ThinRequest sent) {
         recovery.attemptBegins(sent.sentNanos());
+        if (sent.watch() instanceof WatchedWrite watch) {
+            recovery.watch(watch, Watch.Kind.WRITE, sent.run().settings().timeout());
+        }
         Exchange exchange = begin(sent.run(), sent.target());
         exchange.announce(request);
         exchange.pass(request, new Outbox());

@@ -5,14 +5,11 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.omnisql.node.session.backend.Answer;
 import io.omnisql.node.session.backend.Script;
-import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.sql.Statement;
-import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,14 +56,14 @@ final class Keepalives {
         this.socket = client instanceof SocketLink link ? link.channel() : null;
     }
 
-    /** Applies the values with which the session starts. Fails only if the target is lost. */
-    Future<?> start(Target first, Duration limit) {
-        return socket == null
-                ? Future.succeededFuture()
-                : first.call(READ_INITIAL, 1, limit).onSuccess(this::adopt);
+    /** The messages that ask for the values with which the session starts; null if it needs none. */
+    @Nullable
+    Buffer question() {
+        return socket == null ? null : READ_INITIAL;
     }
 
-    private void adopt(Answer answer) {
+    /** Applies the answer to the {@link #question}. */
+    void start(Answer answer) {
         for (Buffer message : answer.messages()) {
             if (message.getByte(0) == 'D') {
                 List<@Nullable String> row = BackendMessage.texts(message);

@@ -6,12 +6,14 @@ import io.omnisql.base.hba.RoleRules;
 import io.omnisql.node.replication.ClientSessions;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.backend.BackendPools;
 import io.omnisql.node.session.backend.PrimaryQuery;
 import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.leader.PrimarySessions;
 import io.omnisql.node.session.leader.Relay;
 import io.omnisql.node.session.login.ClientTls;
 import io.omnisql.node.session.login.RoleLookup;
+import io.omnisql.node.session.pool.Admission;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.node.session.wire.Sockets;
@@ -61,6 +63,7 @@ public final class PgServer implements ClientSessions {
      * @param defaultReadLevel the read level of sessions that do not choose one
      * @param timeout maximum time that a request waits for the cluster, unless its session sets another
      * @param clientConnectionsMax maximum number of authenticated clients; further ones get SQLSTATE 53300, except three superusers
+     * @param backendsMax maximum number of backends that the clients of all nodes share at this node's PostgreSQL
      * @param unauthenticatedConnectionsMax maximum number of connections before authentication; a new one displaces one of them
      * @param routerSecret null unless the cluster is a group of a sharded database
      * @param rules the current rules of pg_hba.conf; it must not block
@@ -71,6 +74,7 @@ public final class PgServer implements ClientSessions {
             ReadLevel defaultReadLevel,
             Duration timeout,
             int clientConnectionsMax,
+            int backendsMax,
             int unauthenticatedConnectionsMax,
             @Nullable RouterSecret routerSecret,
             Supplier<HbaRules> rules) {}
@@ -79,6 +83,7 @@ public final class PgServer implements ClientSessions {
     private final Settings settings;
     private final PrimarySessions primary;
     private final SessionRegistry registry;
+    private final BackendPools pools = new BackendPools();
     private final Shared shared;
     private final ClientLogin.Guards guards;
     private final List<NetServer> listeners = new CopyOnWriteArrayList<>();
@@ -92,9 +97,14 @@ public final class PgServer implements ClientSessions {
         this.vertx = vertx;
         this.settings = settings;
         var sockets = new Sockets(vertx, log);
-        this.primary = new PrimarySessions(replication, sockets);
+        var admission = new Admission(replication, settings.backendsMax());
+        this.primary = new PrimarySessions(replication, sockets, admission);
         this.registry = new SessionRegistry(replication.self(), settings.clientConnectionsMax());
-        this.shared = new Shared(new Servers(replication, primary, sockets), defaults(settings), registry);
+        this.shared = new Shared(
+                new Servers(replication, primary, sockets, admission),
+                defaults(settings),
+                registry,
+                settings.routerSecret() == null ? pools : null); // A router relies on the state of each backend.
         this.guards = new ClientLogin.Guards(
                 ClientLogin.tlsMode(encryption),
                 encryption == null ? null : new ClientTls(vertx, encryption.certificates(), encryption.clients()),
@@ -224,6 +234,11 @@ public final class PgServer implements ClientSessions {
         return registry.clients();
     }
 
+    /** The backends of this node's clients, and the waits for them. */
+    public BackendPools.Totals backends() {
+        return pools.totals();
+    }
+
     /** The sessions of this node's clients, with this name for the node. */
     public CompletionStage<List<SessionList.Session>> listSessions(String node) {
         return SessionListing.of(registry, node);
@@ -293,6 +308,7 @@ public final class PgServer implements ClientSessions {
         });
         primary.stop();
         shared.servers().sockets().close();
+        shared.servers().admission().close();
         guards.roles().close();
     }
 }

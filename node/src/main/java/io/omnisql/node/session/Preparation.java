@@ -64,6 +64,8 @@ final class Preparation {
         NONE,
         SERVER,
         READ_LEVEL,
+        /** For a backend of a pool. */
+        BACKEND,
         /** PostgreSQL runs statements of the node. Only this wait cannot be ended early. */
         CALL
     }
@@ -134,6 +136,9 @@ final class Preparation {
 
     /** Ends the current wait without a result. */
     void stop() {
+        if (wait == Wait.BACKEND) {
+            session.borrower().stopWaiting();
+        }
         wait = Wait.NONE;
         waits++;
     }
@@ -143,7 +148,7 @@ final class Preparation {
     }
 
     boolean waitsForCluster() {
-        return wait == Wait.SERVER || wait == Wait.READ_LEVEL;
+        return wait == Wait.SERVER || wait == Wait.READ_LEVEL || wait == Wait.BACKEND;
     }
 
     /** Keeps the request from the standby for good. */
@@ -244,7 +249,9 @@ final class Preparation {
     private void open(Route.Run run) {
         Target target = session.targets().get(run.site());
         if (target == null) {
-            await(Wait.CALL, session.targets().open(run.site(), callLimit(run)), opened -> {
+            var left = Duration.ofNanos(deadlineNanos(run.settings()) - System.nanoTime());
+            Future<?> opening = session.borrower().open(run.site(), left, callLimit(run));
+            await(session.borrower().isWaiting() ? Wait.BACKEND : Wait.CALL, opening, opened -> {
                 if (opened.succeeded()) {
                     open(run);
                 } else if (Targets.isDatabaseReplaced(opened.cause()) && isLastResort(run)) {

@@ -1,7 +1,9 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.session.backend.ActivityText;
+import io.omnisql.node.session.backend.BackendPools;
 import io.omnisql.node.session.backend.BlockJournal;
+import io.omnisql.node.session.backend.Borrower;
 import io.omnisql.node.session.backend.LastStatement;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
@@ -72,6 +74,9 @@ final class Session implements Link.Listener, Target.Owner {
     /** A request is being answered. If the node has added the Sync, the client expects no ReadyForQuery. */
     private record Busy(Execution execution, boolean isSyncOwn) implements State {}
 
+    /** The session is idle, and the node asks its backend whether it can be given up. */
+    private record Surveying() implements State {}
+
     /** The node has reported an error, and ignores messages up to the next Sync. */
     private record Skipping(Transaction transaction) implements State {}
 
@@ -88,6 +93,7 @@ final class Session implements Link.Listener, Target.Owner {
     private final RequestReader reader;
     private final ClientOutput output;
     private final Targets targets;
+    private final Borrower borrower;
     private final LastStatement lastStatement;
     private final ActivityText activityText;
     private final long connectedMillis = System.currentTimeMillis();
@@ -113,6 +119,8 @@ final class Session implements Link.Listener, Target.Owner {
         this.reader = new RequestReader(statements, shared.requestMemory(), shared.defaults());
         this.output = new ClientOutput(client, state, shared.replication());
         this.targets = new Targets(loop, shared.servers(), this, startup.parameters());
+        BackendPools pools = isLocal || targets.isSuperuser() ? null : shared.pools();
+        this.borrower = new Borrower(targets, state, pools, () -> loop.runOnContext(_ -> handle(this::survey)));
         this.lastStatement = new LastStatement(statements);
         this.activityText = new ActivityText(
                 loop,
@@ -155,6 +163,10 @@ final class Session implements Link.Listener, Target.Owner {
         return targets;
     }
 
+    Borrower borrower() {
+        return borrower;
+    }
+
     boolean isLocal() {
         return isLocal;
     }
@@ -179,6 +191,7 @@ final class Session implements Link.Listener, Target.Owner {
         return switch (current) {
             case Opening _, Closed _ -> null;
             case Passing _, Busy _, Skipping _ -> "active";
+            case Surveying _ -> "idle";
             case Ready(Transaction transaction) ->
                 switch (transaction.status()) {
                     case 'I' -> "idle";
@@ -214,10 +227,11 @@ final class Session implements Link.Listener, Target.Owner {
             long _ = Stages.schedule(
                     loop, RETRY_INTERVAL, () -> handle(() -> open(deadlineNanos, EnumSet.noneOf(Site.class))));
         } else {
-            var _ = targets.open(site, OPENING_MAX)
-                    .compose(first -> output.keepalives()
-                            .start(first.target(), OPENING_MAX)
-                            .map(first))
+            var _ = borrower.logIn(
+                            site,
+                            output.keepalives().question(),
+                            startup.settings().timeout(),
+                            OPENING_MAX)
                     .onComplete(opened -> handle(() -> {
                         if (opened.succeeded()) {
                             greet(opened.result());
@@ -236,6 +250,7 @@ final class Session implements Link.Listener, Target.Owner {
             throw new SqlFailure(Errors.TOO_MANY_CLIENTS);
         }
         state.start(first);
+        output.keepalives().start(first.settings());
         CancelKey key = shared.registry().issueKey(this, first.target().processId());
         output.add(BackendMessage.AUTHENTICATION_OK);
         for (Buffer message : SessionState.reports(first)) {
@@ -295,6 +310,26 @@ final class Session implements Link.Listener, Target.Owner {
         if (pauseTimer == NO_TIMER && reader.isBetweenMessages()) {
             pauseTimer = Stages.schedule(loop, PAUSE_MAX, () -> handle(this::clientPaused));
         }
+        if (isIdle(current)) {
+            borrower.offer();
+        }
+    }
+
+    private static boolean isIdle(State state) {
+        return state instanceof Ready(Transaction.None _);
+    }
+
+    private void survey() {
+        if (isIdle(current)) {
+            borrower.retain();
+            current = new Surveying();
+            var _ = state.lookUpDeferred()
+                    .onComplete(_ -> handle(() -> {
+                        count(state.pin());
+                        current = new Ready(Transaction.NONE);
+                        activityText.idle();
+                    }));
+        }
     }
 
     /** PostgreSQL runs a statement, and reports its error, without a Sync or Flush. Only an idempotency key needs the whole request. */
@@ -324,7 +359,7 @@ final class Session implements Link.Listener, Target.Owner {
         return switch (current) {
             case Ready _, Skipping _ -> !client.isFull();
             case Busy busy -> busy.execution.takesInput(reader.isWithinMessage());
-            case Opening _, Passing _, Closed _ -> false;
+            case Opening _, Passing _, Surveying _, Closed _ -> false;
         };
     }
 
@@ -332,13 +367,14 @@ final class Session implements Link.Listener, Target.Owner {
         if (!(current instanceof Ready(Transaction transaction))) {
             return false;
         }
-        PlainRequest request = reader.peekPlain();
+        PlainRequest request = reader.peekPlain(state.dialect());
         ThinRequest thin = request == null ? null : ThinRequest.of(this, request, transaction);
         if (thin != null) {
+            borrower.retain();
             output.release();
             reader.releaseMemory();
             current = new Passing(thin);
-            lastStatement.bound(thin.request().bytes());
+            lastStatement.sent(thin.request());
             activityText.busy();
             thin.send();
         }
@@ -394,6 +430,7 @@ final class Session implements Link.Listener, Target.Owner {
         // The statements that follow may then go to another server, and a write can be watched.
         boolean isSyncOwn = request.isFlushedPreparation() && transaction instanceof Transaction.None;
         var execution = new Execution(this, isSyncOwn ? request.synced() : request, transaction);
+        borrower.retain();
         output.release();
         current = new Busy(execution, isSyncOwn);
         lastStatement.sent(request.messages());
@@ -505,6 +542,7 @@ final class Session implements Link.Listener, Target.Owner {
     /** A term, the primary or the standby has changed. */
     void clusterChanged() {
         handle(() -> {
+            borrower.clusterChanged();
             targets.clusterChanged(current instanceof Busy busy && busy.execution.isUnderWay());
             if (current instanceof Busy busy) {
                 busy.execution.clusterChanged();
@@ -548,6 +586,7 @@ final class Session implements Link.Listener, Target.Owner {
             busy.execution.clientGone();
             busy.execution.close();
         }
+        borrower.close(isIdle(last));
         targets.close(!(last instanceof Busy));
         count(null);
         reader.releaseMemory();

@@ -1,18 +1,22 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.backend.BackendPools;
 import io.omnisql.node.session.backend.CodeCache;
 import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.backend.SessionsView;
 import io.omnisql.node.session.routing.MemoryBudget;
 import io.omnisql.postgres.login.ClientSettings;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
-/** What all sessions of a node share. The defaults are the settings of a session that has changed none. Thread-safe. */
+/** What all sessions of a node share. The defaults are the settings of a session that has changed none. Without pools,
+ * each session has backends of its own. Thread-safe. */
 record Shared(
         Servers servers,
         ClientSettings defaults,
         SessionRegistry registry,
+        @Nullable BackendPools pools,
         CodeCache.All code,
         SessionsView sessionsView,
         MemoryBudget statementMemory,
@@ -22,11 +26,12 @@ record Shared(
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     /** Requests get the smaller budget, because a request takes several times its size until it is answered. */
-    Shared(Servers servers, ClientSettings defaults, SessionRegistry registry) {
+    Shared(Servers servers, ClientSettings defaults, SessionRegistry registry, @Nullable BackendPools pools) {
         this(
                 servers,
                 defaults,
                 registry,
+                pools,
                 new CodeCache.All(),
                 new SessionsView(),
                 new MemoryBudget(HEAP_BYTES / 6),

@@ -1,6 +1,8 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.session.RequestListener.ReadPlace;
+import io.omnisql.node.session.RequestListener.WriteOutcome;
 import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
@@ -19,33 +21,48 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plain request on the thin path: it needs no wait, and cannot commit a write or change the session. So its bytes and those of its answer
- * are only passed on. It changes no state before its answer, so at any other event an {@link Execution} can take it over. Event loop only.
+ * A plain request on the thin path: it needs no wait, and cannot change the session. So its bytes and those of its answer are only passed
+ * on. It changes no state before its answer, so at any other event an {@link Execution} can take it over. Event loop only.
+ *
+ * @param watch that of a write in autocommit mode
  */
 record ThinRequest(
-        Session session, PlainRequest request, Transaction transaction, Route.Run run, Target target, long sentNanos) {
+        Session session,
+        PlainRequest request,
+        Transaction transaction,
+        Route.Run run,
+        Target target,
+        @Nullable WatchedWrite watch,
+        long sentNanos) {
     private static final int READY_BYTES = Frames.HEADER_BYTES + 1;
 
-    /** Null if the request needs an {@link Execution}. */
+    /** Null if the request needs an {@link Execution}. Otherwise the caller must {@link #send} it. */
     static @Nullable ThinRequest of(Session session, PlainRequest request, Transaction transaction) {
-        Target block = transaction instanceof Transaction.Block open ? open.target() : null;
-        if (transaction.status() == 'E' || (block == null && !request.isRead())) {
+        if (transaction.status() == 'E') {
             return null;
         }
+        Target block = transaction instanceof Transaction.Block open ? open.target() : null;
+        boolean commits = block == null && !request.isRead();
         SessionState state = session.state();
         Route route = request.route(
                 state.view(block == null ? null : block.site()),
                 session.shared().servers().view(Set.of()));
-        if (!(route instanceof Route.Run run) || run.delivery() != Delivery.PLAIN || !isFresh(session, run)) {
+        if (!(route instanceof Route.Run run)
+                || run.delivery() != (commits ? Delivery.WATCHED : Delivery.PLAIN)
+                || !isFresh(session, run)) {
             return null;
         }
         Target target = block == null ? session.targets().get(run.site()) : block;
-        if (target == null || (block == null && !(target.server().isCurrent() && state.isSettledAt(target)))) {
+        if (target == null
+                || (block == null && !(target.server().isCurrent() && state.isSettledAt(target)))
+                || !state.isHarmlessAt(target, request.statement())
+                || (commits && !state.commitsPlainlyAt(target))) {
             return null;
         }
-        return state.isHarmlessAt(target, request.statement())
-                ? new ThinRequest(session, request, transaction, run, target, System.nanoTime())
+        WatchedWrite watch = commits && target.server() instanceof Server.OfTerm primary
+                ? session.shared().replication().watch(primary.term())
                 : null;
+        return new ThinRequest(session, request, transaction, run, target, watch, System.nanoTime());
     }
 
     /** Whether the read level is met without asking another node. */
@@ -71,16 +88,29 @@ record ThinRequest(
                     .get()
                     .readRouted(level, isHere ? ReadPlace.HERE : ReadPlace.LEADER, Duration.ZERO);
         }
-        Control.Start start = null;
-        if (run.site() == Site.LEADER) {
-            Control.Watch watch = request.isRead() ? null : session.blockWatch().write(target, request.statement());
-            start = Control.Start.plain(level != ReadLevel.LOCAL, run.settings().timeout(), watch);
-        }
+        Control.Start start = run.site() == Site.LEADER
+                ? Control.Start.plain(
+                        level != ReadLevel.LOCAL || watch != null,
+                        run.settings().timeout(),
+                        logged())
+                : null;
         if (transaction instanceof Transaction.Block) {
             session.journal().begin(true, true);
-            session.journal().sent(request.statement(), start, request.bytes());
+            session.journal().sent(request, start);
         }
         target.pass(start == null ? request.bytes() : start.encode().appendBuffer(request.bytes()), this::take);
+        if (watch != null && (request.isSimple() || session.targets().pipelineOpensBlock())) {
+            target.endsWithOwnStatement(); // The leader's COMMIT.
+        }
+    }
+
+    private Control.@Nullable Watch logged() {
+        if (watch != null) {
+            return new Control.Watch(Control.Watch.Kind.WRITE, watch.id());
+        }
+        return request.isRead() || request.isSimple()
+                ? null
+                : session.blockWatch().write(target, request.statement());
     }
 
     /** Stored code may have changed while the statement ran. */
@@ -89,11 +119,15 @@ record ThinRequest(
         if (!session.isPassing(this) || !state.isHarmlessAt(target, request.statement())) {
             return false;
         }
-        state.saw(target.appliedIndex(), false);
+        state.executedHarmless(target, request, transaction instanceof Transaction.Block);
         if (transaction instanceof Transaction.Block) {
-            state.executedHarmless();
             session.journal().received(answer.slice(0, answer.length() - READY_BYTES));
             session.journal().end(run.settings());
+        }
+        if (watch != null) {
+            watch.close();
+            Duration taken = Duration.ofNanos(System.nanoTime() - sentNanos);
+            session.shared().listener().get().writeEnded(WriteOutcome.DONE, taken);
         }
         session.shared().listener().get().passedThin();
         session.thinRequestEnded(this, answer);

@@ -85,21 +85,19 @@ class SingleNodeIT {
     }
 
     @Test
-    void maxConnectionsCountsOnlyClients() throws SQLException {
+    void maxConnectionsCountsOnlyTheBackendsOfClients() throws SQLException {
         List<Connection> open = new ArrayList<>();
         try {
-            // The sessions of other tests may still be ending.
+            while (open.size() <= CONNECTIONS_MAX) {
+                open.add(node.connect("leader"));
+            }
+
+            assertThat(query(open.getFirst(), "SHOW max_connections")).containsExactly("94");
             Awaitility.await()
                     .atMost(TIMEOUT)
-                    .ignoreExceptionsInstanceOf(SQLException.class)
-                    .untilAsserted(() -> {
-                        while (open.size() < CONNECTIONS_MAX) {
-                            open.add(node.connect("leader"));
-                        }
-                    });
-
-            assertThatThrownBy(() -> open.add(node.connect("leader"))).hasFieldOrPropertyWithValue("SQLState", "53300");
-            assertThat(query(open.getLast(), "SHOW max_connections")).containsExactly("94");
+                    .untilAsserted(() -> assertThat(
+                                    query(open.getLast(), "SELECT count(*) FROM pg_stat_activity WHERE usename = user"))
+                            .containsExactly(Integer.toString(CONNECTIONS_MAX)));
         } finally {
             for (Connection connection : open) {
                 connection.close();

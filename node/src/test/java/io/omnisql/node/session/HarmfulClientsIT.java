@@ -38,8 +38,7 @@ class HarmfulClientsIT {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException, SQLException {
-        cluster = TestCluster.configure(
-                folder, 3, Map.of("OMNISQL_POSTGRES_PARAMETERS_MAX_CONNECTIONS", Integer.toString(CLIENTS_MAX)));
+        cluster = TestCluster.configure(folder, 3, Map.of("OMNISQL_SQL_MAX_CLIENTS", Integer.toString(CLIENTS_MAX)));
         DISKS.mount(cluster);
         cluster.startAll();
         cluster.execute("CREATE TABLE written (n int)");

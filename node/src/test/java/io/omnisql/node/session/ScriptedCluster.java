@@ -101,6 +101,17 @@ final class ScriptedCluster implements AutoCloseable {
 
     ScriptedCluster(PlainPostgres postgres, @Nullable Encryption encryption, @Nullable RouterSecret secret)
             throws SQLException {
+        this(postgres, encryption, secret, 100);
+    }
+
+    /** A cluster whose clients share this many backends at each node. */
+    static ScriptedCluster withBackends(PlainPostgres postgres, int backendsMax) throws SQLException {
+        return new ScriptedCluster(postgres, null, null, backendsMax);
+    }
+
+    private ScriptedCluster(
+            PlainPostgres postgres, @Nullable Encryption encryption, @Nullable RouterSecret secret, int backendsMax)
+            throws SQLException {
         try (Connection superuser = postgres.connectAsSuperuser("postgres")) {
             String folder =
                     TestCluster.query(superuser, "SHOW unix_socket_directories").getFirst();
@@ -109,7 +120,7 @@ final class ScriptedCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new SQLException(e);
         }
-        nodes = List.of(new Node(1, encryption, secret), new Node(2, encryption, secret));
+        nodes = List.of(new Node(1, encryption, secret, backendsMax), new Node(2, encryption, secret, backendsMax));
         restartStandby();
         beginTerm();
     }
@@ -266,7 +277,7 @@ final class ScriptedCluster implements AutoCloseable {
         private final int peerPort;
         private final PgServer server;
 
-        Node(int id, @Nullable Encryption encryption, @Nullable RouterSecret secret) {
+        Node(int id, @Nullable Encryption encryption, @Nullable RouterSecret secret, int backendsMax) {
             this.id = id;
             var settings = new PgServer.Settings(
                     "127.0.0.1",
@@ -274,6 +285,7 @@ final class ScriptedCluster implements AutoCloseable {
                     ReadLevel.LEADER,
                     Duration.ofSeconds(20),
                     CLIENTS_MAX,
+                    backendsMax,
                     4,
                     secret,
                     () -> HbaRules.DEFAULT);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Prepared statements that the node only passes on keep every guarantee. */
+/** Statements that the node only passes on keep every guarantee. */
 @Tag("long")
 @Timeout(60)
 class ThinPathTest {
@@ -136,17 +136,91 @@ class ThinPathTest {
 
     @ParameterizedTest
     @ValueSource(ints = {LEADER, FOLLOWER})
-    void writeIsThinOnlyInABlockWhichRunsAgainInTheNextTerm(int node) throws Exception {
+    void writeIsThinAlsoInABlockWhichRunsAgainInTheNextTerm(int node) throws Exception {
         try (WireClient client = open(node, "leader")) {
             client.exchange(new Parse("write", "UPDATE t SET n = n", List.of()), SYNC);
             assertThat(client.exchange(bind("write"), EXECUTE, SYNC)).isEqualTo("2 C[UPDATE 1] Z[I]");
             client.run("BEGIN");
             assertThat(client.exchange(bind("write"), EXECUTE, SYNC)).isEqualTo("2 C[UPDATE 1] Z[T]");
-            assertThat(PASSED).hasValue(1);
+            assertThat(PASSED).hasValue(2);
 
             cluster.beginTerm();
 
             assertThat(read(client, "1")).contains("D[6]").endsWith("Z[T]");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
+    void unpreparedStatementsAreThinAndReplaceTheUnnamedOne(int node) throws Exception {
+        try (WireClient client = open(node, "leader")) {
+            assertThat(client.prepared("SELECT n + $1::int FROM t", "1")).isEqualTo("1 2 T D[7] C[SELECT 1] Z[I]");
+            assertThat(PASSED).hasValue(1);
+            cluster.beginTerm();
+            assertThat(client.exchange(bind("", "2"), EXECUTE, SYNC)).contains("D[8]");
+            client.run("TABLE t", "TABLE t");
+            PASSED.set(0);
+
+            assertThat(client.query("TABLE t")).isEqualTo("T D[6] C[SELECT 1] Z[I]");
+            assertThat(PASSED).hasValue(1);
+            client.prepared("TABLE t");
+            client.run("TABLE t");
+            cluster.beginTerm();
+            assertThat(client.exchange(bind(""), EXECUTE, SYNC)).startsWith("E[26000");
+        }
+    }
+
+    @Test
+    void blockOfUnpreparedStatementsRunsAgainWithTheUnnamedStatementThatItBeganWith() throws Exception {
+        try (WireClient client = open(FOLLOWER, "leader")) {
+            client.exchange(new Parse("begin", "BEGIN", List.of()), SYNC);
+            client.prepared("SELECT 1");
+            client.exchange(bind("begin"), EXECUTE, SYNC);
+            PASSED.set(0);
+            client.exchange(bind(""), EXECUTE, SYNC);
+            client.prepared("UPDATE t SET n = n + 1");
+            client.run("UPDATE t SET n = n + 1");
+            assertThat(PASSED).hasValue(3);
+
+            cluster.beginTerm();
+
+            assertThat(client.query("TABLE t")).isEqualTo("T D[8] C[SELECT 1] Z[T]");
+            client.run("ROLLBACK");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void writeInAutocommitModeIsWatched(boolean isSimple) throws Exception {
+        String write = "UPDATE v SET n = n";
+        try (WireClient client = open(FOLLOWER, "leader")) {
+            assertThat(isSimple ? client.query(write) : client.prepared(write)).endsWith("C[UPDATE 1] Z[I]");
+            assertThat(PASSED).hasValue(1);
+            assertThat(cluster.openWatches).isEmpty();
+            TestCluster.execute(direct, "BEGIN", "LOCK v");
+            if (isSimple) {
+                client.start(write);
+            } else {
+                client.send(new Parse("", write, List.of()), bind(""), EXECUTE, SYNC);
+            }
+            awaitBlocked(1);
+            assertThat(cluster.openWatches).hasSize(1);
+
+            cluster.beginTerm();
+            awaitBlocked(2);
+            TestCluster.execute(direct, "COMMIT");
+
+            assertThat(client.answer()).endsWith("C[UPDATE 1] Z[I]");
+            assertThat(cluster.openWatches).isEmpty();
+        }
+    }
+
+    @Test
+    void writeThatMayCommitWithoutWaitingIsNotThin() throws Exception {
+        try (WireClient client = open(FOLLOWER, "leader")) {
+            client.run("SET synchronous_commit = off", "UPDATE t SET n = n");
+
+            assertThat(PASSED).hasValue(0);
         }
     }
 

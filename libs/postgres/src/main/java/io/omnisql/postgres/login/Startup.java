@@ -9,6 +9,7 @@ import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -22,8 +23,11 @@ import java.util.regex.Pattern;
 /** A client's checked startup: the role as PostgreSQL stores it, the parameters that it gets, and the settings among them. */
 public record Startup(String role, Map<String, String> parameters, ClientSettings settings) {
 
-    /** The parameter that takes the client's address to the node of each of its backends. A client cannot set it. */
-    public static final String CLIENT_ADDRESS = "omnisql_client.address";
+    /** Begins the parameters that a client's node adds for the node of a backend. A client cannot set them. */
+    public static final String OWN_PREFIX = "omnisql_client.";
+
+    /** The parameter with the client's address. */
+    public static final String CLIENT_ADDRESS = OWN_PREFIX + "address";
 
     private static final int NAME_BYTES_MAX = 63;
     private static final Set<String> FALSE = Set.of("false", "off", "no", "0");
@@ -72,8 +76,18 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
     /** The parameters with this role, and without requests for protocol extensions. */
     static Map<String, String> forSession(Map<String, String> given, String role) {
         var parameters = new LinkedHashMap<>(given);
-        parameters.keySet().removeIf(name -> name.startsWith(PROTOCOL_OPTION) || name.equals(CLIENT_ADDRESS));
+        parameters.keySet().removeIf(name -> name.startsWith(PROTOCOL_OPTION) || name.startsWith(OWN_PREFIX));
         parameters.put("user", role);
+        return parameters;
+    }
+
+    /** The parameters of a StartupMessage that a node has written. With the node's own, it may exceed the limits for a client's. */
+    public static Map<String, String> ownParameters(Buffer message) {
+        Map<String, String> parameters = new HashMap<>();
+        String[] texts = message.getString(2 * Integer.BYTES, message.length()).split("\0", -1);
+        for (int name = 0; name + 1 < texts.length; name += 2) {
+            parameters.put(texts[name], texts[name + 1]);
+        }
         return parameters;
     }
 
@@ -98,7 +112,7 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
     }
 
     /** PostgreSQL truncates a long name, so a suffix must not get it past a rule. */
-    static String databaseIn(Map<String, String> given, String role) {
+    public static String databaseIn(Map<String, String> given, String role) {
         String named = given.getOrDefault("database", "");
         return named.isEmpty() ? role : truncated(named);
     }

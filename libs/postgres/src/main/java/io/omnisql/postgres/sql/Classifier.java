@@ -200,6 +200,8 @@ public final class Classifier {
             Source source = source(start);
             all = all.with(source.words());
             footprint = source.footprint();
+        } else if (traits.contains(Trait.SET_CONFIG)) {
+            footprint = Footprint.ofLocalSettings(source(start).footprint().localSettings());
         }
         return new Names(called, settings, all, footprint);
     }
@@ -334,6 +336,8 @@ public final class Classifier {
         idCalls += ID_FUNCTIONS.contains(function) ? 1 : 0;
         switch (function) {
             case "nextval", "setval" -> traits.add(Trait.SEQUENCE);
+            case "currval", "lastval" -> traits.add(Trait.LAST_VALUE);
+            case "pg_backend_pid" -> traits.add(Trait.PROCESS_ID);
             case "pg_notify" -> clauses.add(Clause.CHANGES_ROWS);
             case "set_config" -> {
                 traits.add(Trait.SET_CONFIG);

@@ -12,23 +12,30 @@ import org.jspecify.annotations.Nullable;
  * What some code may do to its session.
  *
  * @param settings the custom settings that it may change. Until it is {@link #bound}, a name can be a parameter such as {@code $1}
+ * @param localSettings the settings that it may change for its transaction, in the same form, or {@link #ANY_SETTING}
  * @param pin set if it may have effects that the node cannot name
  */
 public record Footprint(
-        Set<Trait> traits, Set<String> settings, @Nullable Pin pin) {
+        Set<Trait> traits,
+        Set<String> settings,
+        Set<String> localSettings,
+        @Nullable Pin pin) {
     /** That of harmless code. */
     public static final Footprint NONE = of();
+
+    /** Stands for a name that the node cannot read. */
+    public static final String ANY_SETTING = "?";
 
     private static final int SETTINGS_MAX = 256;
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][\\w$.]{0,255}");
 
     static Footprint of(Trait... traits) {
-        return new Footprint(Set.of(traits), Set.of(), null);
+        return new Footprint(Set.of(traits), Set.of(), Set.of(), null);
     }
 
     /** That of code whose effects are unknown. */
     public static Footprint of(Reason reason) {
-        return new Footprint(Set.of(), Set.of(), new Pin(reason));
+        return new Footprint(Set.of(), Set.of(), Set.of(), new Pin(reason));
     }
 
     /** That of a change of this setting. */
@@ -39,7 +46,22 @@ public record Footprint(
         String folded = name.toLowerCase(Locale.ROOT);
         return folded.equals("seed")
                 ? of(Reason.FOREIGN_CODE)
-                : new Footprint(Set.of(Trait.SETTINGS), name.contains(".") ? Set.of(folded) : Set.of(), null);
+                : new Footprint(Set.of(Trait.SETTINGS), name.contains(".") ? Set.of(folded) : Set.of(), Set.of(), null);
+    }
+
+    /** That of a change of this setting which ends with the transaction. */
+    static Footprint ofLocalSetting(String name) {
+        return ofLocalSettings(Set.of(NAME.matcher(name).matches() ? name.toLowerCase(Locale.ROOT) : ANY_SETTING));
+    }
+
+    static Footprint ofLocalSettings(Set<String> names) {
+        return new Footprint(Set.of(), Set.of(), names, null);
+    }
+
+    /** The local settings of two footprints, within a limit. */
+    public static Set<String> union(Set<String> localSettings, Set<String> others) {
+        Set<String> both = localSettings.containsAll(others) ? localSettings : Statement.union(localSettings, others);
+        return both.size() <= SETTINGS_MAX && !both.contains(ANY_SETTING) ? both : Set.of(ANY_SETTING);
     }
 
     /** What this or the other code may do. */
@@ -49,31 +71,39 @@ public record Footprint(
         }
         Set<String> names = Statement.union(settings, other.settings);
         Set<Trait> both = Statement.union(traits, other.traits);
+        Set<String> local = union(localSettings, other.localSettings);
         Pin first = pin == null ? other.pin : pin;
         return names.size() <= SETTINGS_MAX
-                ? new Footprint(both, names, first)
-                : new Footprint(both, settings, first == null ? new Pin(Reason.COMPUTED_SETTING) : first);
+                ? new Footprint(both, names, local, first)
+                : new Footprint(both, settings, local, first == null ? new Pin(Reason.COMPUTED_SETTING) : first);
     }
 
     /** Replaces parameters by their values, which are numbered from 1. An empty value stands for an unknown one. */
     Footprint bound(IntFunction<String> parameters) {
-        Footprint bound = new Footprint(traits, Set.of(), pin);
+        Footprint bound = new Footprint(traits, Set.of(), Set.of(), pin);
         for (String name : settings) {
-            boolean isParameter = name.startsWith("$");
-            bound = bound.with(ofSetting(isParameter ? parameters.apply(Integer.parseInt(name.substring(1))) : name));
+            bound = bound.with(ofSetting(bound(name, parameters)));
+        }
+        for (String name : localSettings) {
+            bound = bound.with(ofLocalSetting(bound(name, parameters)));
         }
         return bound;
     }
 
+    private static String bound(String name, IntFunction<String> parameters) {
+        return name.startsWith("$") ? parameters.apply(Integer.parseInt(name.substring(1))) : name;
+    }
+
     /** This footprint if the values of the remaining parameters are unknown. */
     public Footprint unbound() {
-        return settings.isEmpty() ? this : bound(number -> "");
+        return settings.isEmpty() && localSettings.isEmpty() ? this : bound(number -> "");
     }
 
     /** This footprint as that of the stored object with this raw name. */
     Footprint in(String object) {
         return pin == null
                 ? this
-                : new Footprint(traits, settings, new Pin(pin.reason(), object.replaceAll("[^ -~]", "?")));
+                : new Footprint(
+                        traits, settings, localSettings, new Pin(pin.reason(), object.replaceAll("[^ -~]", "?")));
     }
 }

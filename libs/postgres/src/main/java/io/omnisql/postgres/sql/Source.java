@@ -145,28 +145,37 @@ final class Source {
     private Footprint set(int start) {
         boolean mayBeScope = !at(start + 1).equals(".");
         if (mayBeScope && TRANSACTION_SCOPES.contains(at(start))) {
-            return Footprint.NONE;
+            return at(start).equals("local") ? Footprint.ofLocalSetting(dottedName(start + 1)) : Footprint.NONE;
         }
-        int first = mayBeScope && at(start).equals("session") ? start + 1 : start;
+        return Footprint.ofSetting(dottedName(mayBeScope && at(start).equals("session") ? start + 1 : start));
+    }
+
+    private String dottedName(int first) {
         var name = new StringBuilder(at(first));
         for (int i = first + 1; at(i).equals("."); i += 2) {
             name.append('.').append(at(i + 1));
         }
-        return Footprint.ofSetting(name.toString());
+        return name.toString();
     }
 
     /** A call of set_config is understood if it is local, or if its first argument is nothing but a string or a parameter. */
     private Footprint call(int open, int close) {
-        if (!at(open - 1).equals("set_config")
-                || has(close - 2, ",", "true")
-                || has(close - 4, "is_local", "=", ">", "true")) {
+        if (!at(open - 1).equals("set_config")) {
             return Footprint.NONE;
         }
+        boolean isLocal = has(close - 2, ",", "true") || has(close - 4, "is_local", "=", ">", "true");
         if (at(open + 1).startsWith(STRING) && endsArgument(open + 2)) {
-            return Footprint.ofSetting(at(open + 1).substring(1));
+            String name = at(open + 1).substring(1);
+            return isLocal ? Footprint.ofLocalSetting(name) : Footprint.ofSetting(name);
         }
         if (at(open + 1).equals("$") && at(open + 2).matches("\\d{1,5}") && endsArgument(open + 3)) {
-            return new Footprint(Set.of(Trait.SETTINGS), Set.of("$" + at(open + 2)), null);
+            Set<String> parameter = Set.of("$" + at(open + 2));
+            return isLocal
+                    ? Footprint.ofLocalSettings(parameter)
+                    : new Footprint(Set.of(Trait.SETTINGS), parameter, Set.of(), null);
+        }
+        if (isLocal) {
+            return Footprint.ofLocalSetting(Footprint.ANY_SETTING);
         }
         // The form of pg_dump. A survey finds every setting that pg_settings lists.
         boolean isListed = has(open + 1, "name", ",") && has(close + 1, "from", "pg_settings", "where");

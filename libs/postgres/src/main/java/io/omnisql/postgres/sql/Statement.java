@@ -101,6 +101,10 @@ public record Statement(
         SESSION_LOCK,
         /** Its result can depend on undecided WAL, like that of nextval, setval or a function of replication slots. */
         SEQUENCE,
+        /** It calls currval or lastval, whose result only its backend knows. */
+        LAST_VALUE,
+        /** It asks for the process id of its backend. */
+        PROCESS_ID,
         /** It may send a notification or a logical message, which a READ ONLY transaction allows. */
         MESSAGE,
         /** It may return ids of transactions, which the next primary can assign again unless a decided record has a later one. */

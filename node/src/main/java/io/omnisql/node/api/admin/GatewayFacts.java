@@ -19,6 +19,7 @@ public record GatewayFacts(RemoteCluster cluster, PgServer sqlServer) {
         Gauge.builder("omnisql.gateway.reaches.leader", () -> cluster.isReady() ? 1 : 0)
                 .description("Whether this gateway has reached a leader with a majority in the last 20 seconds")
                 .register(registry);
+        BackendMetrics.bind(registry, sqlServer);
         sqlServer.setListener(new RequestMetrics(registry));
     }
 

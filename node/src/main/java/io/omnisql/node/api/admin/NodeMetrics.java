@@ -47,6 +47,7 @@ final class NodeMetrics {
         metrics.storage();
         metrics.unused();
         metrics.formerNames();
+        BackendMetrics.bind(registry, facts.sqlServer());
         facts.sqlServer().setListener(new RequestMetrics(registry));
         facts.log().setListener(new LogMetrics(registry));
         return metrics;

@@ -62,7 +62,7 @@ final class RequestMetrics implements RequestListener {
         writeLatency = histogram("omnisql.write.latency", "From a write's arrival until its client gets the result")
                 .register(registry);
         thinRequests = Counter.builder("omnisql.thin.requests")
-                .description("Prepared statements of this node's clients that it has only passed on")
+                .description("Statements of this node's clients that it has only passed on")
                 .register(registry);
         for (Pin.Reason reason : Pin.Reason.values()) {
             var sessions = new LongAdder();

@@ -2,11 +2,8 @@ package io.omnisql.node.runtime.settings;
 
 /** Limits that several components share. A limit of a single component is in that component's settings, or a constant of its class. */
 public final class Limits {
-    /** Concurrent authenticated SQL clients, unless {@code max_connections} is set; further ones get 53300. */
-    public static final int CLIENTS_MAX = 500;
-
-    /** Connections to the SQL port before their login; beyond it a new one displaces one. All clients can reconnect at once. */
-    public static final int UNAUTHENTICATED_MAX = CLIENTS_MAX;
+    /** The backends that the clients of all nodes share at one PostgreSQL, unless {@code max_connections} is set. */
+    public static final int BACKENDS_MAX = 1_000;
 
     private static final int HEAP_SHARES = 8;
 

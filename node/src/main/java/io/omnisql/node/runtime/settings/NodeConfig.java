@@ -234,6 +234,9 @@ public interface NodeConfig {
         /** File with the secret of the routers, if the cluster is a group of a sharded database. */
         Optional<Path> routerSecretFile();
 
+        /** Maximum number of clients; further ones get 53300. By default it follows the heap and the limit of open files. */
+        Optional<Integer> maxClients();
+
         /** Maximum time a read or a write may wait. After that the client gets an error; for a write perhaps 'outcome unknown'. */
         @WithDefault("30s")
         Duration timeout();

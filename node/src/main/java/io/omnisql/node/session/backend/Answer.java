@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The whole messages that answer a call of the node, without ReadyForQuery and notifications. Too many bytes are cut off. */
 public record Answer(List<Buffer> messages, boolean isCut) {
+    /** That of a call which was not made. */
+    static final Answer NONE = new Answer(List.of(), false);
+
     /** The messages of one type. */
     public List<Buffer> all(char type) {
         return messages.stream().filter(message -> message.getByte(0) == type).toList();

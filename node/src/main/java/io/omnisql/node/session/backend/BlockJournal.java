@@ -3,6 +3,7 @@ package io.omnisql.node.session.backend;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.MemoryBudget;
 import io.omnisql.node.session.routing.Message;
+import io.omnisql.node.session.routing.PlainRequest;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.PreparedStatements;
 import io.omnisql.node.session.routing.Request;
@@ -112,12 +113,13 @@ public final class BlockJournal {
         }
     }
 
-    /** A request that only runs a prepared query or write goes to the leader, with these bytes after its start. */
-    public void sent(Statement statement, Control.@Nullable Start start, Buffer bytes) {
+    /** This whole request goes to the leader. */
+    public void sent(PlainRequest request, Control.@Nullable Start start) {
         if (open != null) {
             open.leavesPortal = false;
+            remember(request.replacesUnnamedStatement() ? "" : null);
         }
-        record(List.of(statement), true, start, bytes);
+        record(List.of(request.statement()), true, start, request.bytes());
     }
 
     private void record(

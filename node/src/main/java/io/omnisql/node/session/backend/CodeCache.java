@@ -117,7 +117,8 @@ public final class CodeCache {
                 : Future.succeededFuture();
     }
 
-    private boolean mayBeOutdated(Target idle) {
+    /** Whether {@link #readAhead} would ask the target. */
+    boolean mayBeOutdated(Target idle) {
         Attempt last = lastAttempt;
         if (last == null) {
             return true;

@@ -1,6 +1,7 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.session.routing.Message;
+import io.omnisql.node.session.routing.PlainRequest;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.PreparedStatements;
 import io.omnisql.node.session.routing.RequestReader;
@@ -12,6 +13,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The statement that a client has sent last, as pg_stat_activity would have it. It reuses one buffer. Event loop only. */
@@ -24,7 +26,7 @@ public final class LastStatement {
     private final PreparedStatements prepared;
 
     /** The text with its final zero, and for a Parse the types of its parameters. */
-    private final byte[] bytes = new byte[BYTES_MAX];
+    private byte[] bytes = {};
 
     private int length;
     private @Nullable Statement only = Statement.EMPTY;
@@ -64,8 +66,18 @@ public final class LastStatement {
                         .equals(messages.get(before).name());
     }
 
-    /** The client has sent bytes that begin with a Bind. */
-    public void bound(Buffer bind) {
+    /** The client has sent this request. */
+    public void sent(PlainRequest request) {
+        if (request.isSimple()) {
+            keep(request.bytes(), Frames.HEADER_BYTES, request.statement());
+        } else if (request.definition() instanceof Prepared unnamed) {
+            keepParse(Objects.requireNonNull(unnamed.parse()), request.statement());
+        } else {
+            bound(request.bytes());
+        }
+    }
+
+    private void bound(Buffer bind) {
         Prepared definition = prepared.all().get(statementOf(bind));
         Buffer parse = definition == null ? null : definition.parse();
         String sql = definition == null ? null : definition.sql();
@@ -94,6 +106,9 @@ public final class LastStatement {
 
     private void keep(Buffer message, int start, @Nullable Statement statement) {
         length = Math.min(message.length() - start, BYTES_MAX);
+        if (length > bytes.length) {
+            bytes = new byte[Math.min(2 * length, BYTES_MAX)];
+        }
         message.getBytes(start, start + length, bytes);
         only = length < BYTES_MAX ? statement : null;
         startMillis = System.currentTimeMillis();

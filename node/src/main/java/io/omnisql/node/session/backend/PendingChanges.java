@@ -23,6 +23,7 @@ final class PendingChanges {
 
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
     private final Set<String> customNames = new HashSet<>();
+    private Set<String> localSettings = Set.of();
     private final Words.Builder running = new Words.Builder();
     private final Words.Builder deferred = new Words.Builder();
     private @Nullable Pin pin;
@@ -55,6 +56,7 @@ final class PendingChanges {
     void add(Footprint footprint) {
         traits.addAll(footprint.traits());
         footprint.settings().forEach(this::addCustomName);
+        localSettings = Footprint.union(localSettings, footprint.localSettings());
         pin = pin == null ? footprint.pin() : pin;
     }
 
@@ -140,6 +142,11 @@ final class PendingChanges {
         return customNames;
     }
 
+    /** The settings that the transaction may have changed until its end. */
+    Set<String> localSettings() {
+        return localSettings;
+    }
+
     /** Keeps only the names that PostgreSQL knows. */
     void setCustomNames(Set<String> changedSettings) {
         customNames.clear();
@@ -149,6 +156,7 @@ final class PendingChanges {
     /** Forgets the transaction, apart from its deferred words. */
     void clear() {
         traits.clear();
+        localSettings = Set.of();
         Words _ = running.take();
         pin = null;
         hasReport = false;

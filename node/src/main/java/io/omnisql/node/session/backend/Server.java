@@ -90,7 +90,14 @@ public sealed interface Server {
 
         @Override
         public Future<Link> connect(Context loop, Buffer startup) {
-            return servers.sockets().connect(standby.socketAddress(), startup).onSuccess(link -> link.write(startup));
+            return servers.admission()
+                    .open(
+                            loop,
+                            standby,
+                            startup,
+                            () -> servers.sockets()
+                                    .connect(standby.socketAddress(), startup)
+                                    .onSuccess(link -> link.write(startup)));
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.session.leader.PrimarySessions;
+import io.omnisql.node.session.pool.Admission;
 import io.omnisql.node.session.routing.RequestRouter.ClusterView;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;
@@ -16,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The PostgreSQL servers that the sessions of this node can use now. Thread-safe. */
-public record Servers(Replication replication, PrimarySessions primary, Sockets sockets) {
+public record Servers(Replication replication, PrimarySessions primary, Sockets sockets, Admission admission) {
     /** The cluster for the router, without the sites that a request cannot use. */
     public ClusterView view(Set<Site> excluded) {
         boolean hasTerm = term() != null && !excluded.contains(Site.LEADER);

@@ -1,6 +1,8 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.session.pool.Tie;
 import io.omnisql.node.session.routing.Effects;
+import io.omnisql.node.session.routing.PlainRequest;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.PreparedStatements;
 import io.omnisql.node.session.routing.RequestRouter;
@@ -393,13 +395,28 @@ public final class SessionState {
         return code != null && code.behind(statement.names().words()).equals(Footprint.NONE);
     }
 
-    /** A statement that {@link #isHarmlessAt} its target has run in the open block. */
-    public void executedHarmless() {
-        pending.addHarmless();
+    /** Whether a write that {@link #isHarmlessAt} this primary would wait for its commit, as far as this node can know. */
+    public boolean commitsPlainlyAt(Target target) {
+        return !commitsWithoutWaiting() && !cache(Site.LEADER).mayBeOutdated(target);
     }
 
-    /** The statements are about to run. */
-    public void executing(List<Statement> executed) {
+    /** A request whose statement {@link #isHarmlessAt} this target has succeeded. */
+    public void executedHarmless(Target target, PlainRequest request, boolean isInBlock) {
+        if (isInBlock) {
+            pending.addHarmless();
+        }
+        if (request.replacesUnnamedStatement()) {
+            prepared(target, "", request.definition());
+        }
+        if (!request.isRead()) {
+            target.traces().mayHaveDrawn();
+        }
+        saw(target.appliedIndex(), !isInBlock && !request.isRead());
+    }
+
+    /** The statements are about to run at this target. */
+    public void executing(Target target, List<Statement> executed) {
+        target.traces().add(executed);
         pending.add(executed);
         // The code is looked up after the request, when its DDL may have renamed or dropped what a write before it has
         // reached.
@@ -430,6 +447,7 @@ public final class SessionState {
     }
 
     private void adoptPin(Target target) {
+        target.traces().add(pending);
         Pin found = pending.pin();
         if (found != null && isPinning()) {
             pinFor(found);
@@ -494,6 +512,9 @@ public final class SessionState {
 
     /** The client will not get the answers since the last {@link #confirm}, and their transaction is gone. */
     public void rollBack() {
+        if (last != null && pending.hasRunning()) {
+            last.traces().keepPrivate(); // Nobody will look up what they have reached.
+        }
         forgetAnswers();
         pending.clear();
         inTransaction = settings;
@@ -519,6 +540,32 @@ public final class SessionState {
     /** A target has ended. */
     public void lost(Target target) {
         holder = holder == target.site() ? null : holder;
+    }
+
+    /** The session has given up an idle target, which it may get back after other sessions have used it. */
+    void left(Target target) {
+        last = isAt(target) ? null : last;
+    }
+
+    /** What the state of the session would lose with this idle target. */
+    Tie tieTo(Target target) {
+        if (pinAt(target) != null || holder == target.site() || isStateLost) {
+            return Tie.PINNED;
+        }
+        if (!isAt(target) || pending.isEmpty()) {
+            return Tie.NONE;
+        }
+        return pending.hasDeferred() ? Tie.UNKNOWN : Tie.PINNED;
+    }
+
+    /** Looks up the earlier statements of an idle session, as {@link #prepareMove} does. */
+    public Future<?> lookUpDeferred() {
+        return last != null && pending.hasDeferred() ? prepareMove(last) : Future.succeededFuture();
+    }
+
+    /** Whether the client knows these values for the settings that PostgreSQL reports. The node answers for the others itself. */
+    boolean hasReported(Map<String, String> reports) {
+        return reports.entrySet().containsAll(reported.entrySet());
     }
 
     /** A write has used the idempotency key. The targets follow when they are used next. */
@@ -563,7 +610,7 @@ public final class SessionState {
                     target.statements().compute(name, (_, _) -> statements.all().get(name));
         }
         List<Statement> executed = journal.executed();
-        executing(executed);
+        executing(target, executed);
         Set<Trait> _ = planAtPrimary(executed);
         executed(target);
         if (!reportedBeforeBlock.isEmpty()) {

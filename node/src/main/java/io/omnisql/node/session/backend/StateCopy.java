@@ -1,6 +1,8 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Prepared;
+import io.omnisql.node.session.routing.Site;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -34,7 +36,43 @@ final class StateCopy {
         if (present.equals(wanted)) {
             return Future.succeededFuture();
         }
-        Script script = Script.readCommitted().prepareOwn(SET, List.of());
+        return apply(
+                target, addDifferences(Script.readCommitted(), present, wanted).end(), wanted, limit);
+    }
+
+    /**
+     * Takes a target back to the settings of its start, whatever the node knows of them, and then sets the wanted ones. It also closes
+     * all prepared statements but those of which the next client has the same.
+     */
+    static Future<Void> reset(
+            Target target, Map<String, String> wanted, Map<String, Prepared> next, boolean keepsPlans, Duration limit) {
+        // The leader reports its version of the catalog only after a Start.
+        Buffer messages = target.site() == Site.LEADER
+                ? Control.Start.plain(false, limit, null).encode()
+                : Buffer.buffer();
+        target.statements().entrySet().removeIf(present -> {
+            String name = present.getKey();
+            boolean isWanted = !name.isEmpty() && present.getValue().hasTextOf(next.get(name));
+            if (!isWanted) {
+                messages.appendBuffer(FrontendMessage.close('S', name));
+            }
+            return !isWanted;
+        });
+        Script script = (wanted.isEmpty() ? new Script() : Script.readCommitted())
+                .add("SET SESSION AUTHORIZATION DEFAULT")
+                .add("RESET ALL")
+                .add("DISCARD SEQUENCES");
+        if (!keepsPlans) {
+            script.add("DISCARD PLANS"); // Those of functions may have constants that depend on settings.
+        }
+        if (!wanted.isEmpty()) {
+            addDifferences(script, Map.of(), wanted);
+        }
+        return apply(target, messages.appendBuffer(script.end()), wanted, limit);
+    }
+
+    private static Script addDifferences(Script script, Map<String, String> present, Map<String, String> wanted) {
+        script.prepareOwn(SET, List.of());
         // Other settings may need the rights of the login role. A change of the authorization also changes the role.
         List<String> roles = ROLES.stream()
                 .dropWhile(name -> !present.containsKey(name) && !wanted.containsKey(name))
@@ -45,7 +83,11 @@ final class StateCopy {
                 .filter(name -> !ROLES.contains(name) && !Objects.equals(present.get(name), wanted.get(name)))
                 .forEach(name -> set(script, name, wanted.get(name)));
         roles.forEach(name -> set(script, name, wanted.get(name)));
-        return target.call(script.end(), 1, limit)
+        return script;
+    }
+
+    private static Future<Void> apply(Target target, Buffer messages, Map<String, String> wanted, Duration limit) {
+        return target.call(messages, 1, limit)
                 .map(Answer::rows)
                 .onSuccess(rows -> target.setSettings(wanted))
                 .mapEmpty();

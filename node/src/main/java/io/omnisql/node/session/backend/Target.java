@@ -9,6 +9,7 @@ import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
@@ -33,8 +34,8 @@ public final class Target {
 
     private static final int MESSAGE_OVERHEAD_BYTES = 64;
 
-    /** BindComplete, RowDescription, NoData, DataRow and CommandComplete. */
-    private static final String RESULT_TYPES = "2TnDC";
+    /** ParseComplete, BindComplete, RowDescription, NoData, DataRow and CommandComplete. */
+    private static final String RESULT_TYPES = "12TnDC";
 
     /** The session that a target works for. */
     public interface Owner {
@@ -46,6 +47,15 @@ public final class Target {
 
         /** The target has ended. An open call fails afterwards. */
         default void lost(Target target, Loss loss) {}
+    }
+
+    /** The pool that counts a target. */
+    interface Observer {
+        /** A request of another pool has waited this long for a place at the server. */
+        void claimed(Duration waited);
+
+        /** The target was lost or closed. */
+        void ended();
     }
 
     /**
@@ -78,9 +88,14 @@ public final class Target {
 
     private final Context loop;
     private final Server server;
-    private final Owner owner;
+    private final Map<String, String> reports = new HashMap<>();
     private final Frames answers = new Frames();
     private final Map<String, Prepared> statements = new HashMap<>();
+    private Owner owner;
+    private @Nullable Observer observer;
+    private Control.@Nullable Admitted admitted;
+    private boolean foundNoPlace;
+    private Traces traces = new Traces();
     private Map<String, String> settings = Map.of();
     private @Nullable Link link;
     private @Nullable CancelKey key;
@@ -165,6 +180,38 @@ public final class Target {
 
     Context loop() {
         return loop;
+    }
+
+    void setOwner(Owner next) {
+        owner = next;
+    }
+
+    void observe(Observer pool) {
+        observer = pool;
+    }
+
+    /** What the server has said about its place; null if the server does not count it. */
+    Control.@Nullable Admitted admitted() {
+        return admitted;
+    }
+
+    /** Whether it is lost because the server has no place for a further backend. */
+    boolean foundNoPlace() {
+        return foundNoPlace;
+    }
+
+    /** The last values of PostgreSQL's ParameterStatus messages. */
+    Map<String, String> reports() {
+        return reports;
+    }
+
+    /** What the statements of its current client may have left. */
+    Traces traces() {
+        return traces;
+    }
+
+    void forgetTraces() {
+        traces = new Traces();
     }
 
     /** The prepared statements that PostgreSQL has. The caller keeps the map up to date. */
@@ -283,6 +330,7 @@ public final class Target {
 
     /** Cancels the running statement. Completes when PostgreSQL has handled the request. */
     public Future<Void> cancel() {
+        traces.keepPrivate(); // The signal may arrive at any time.
         return key == null || loss != null ? Future.succeededFuture() : server.cancel(key);
     }
 
@@ -291,10 +339,7 @@ public final class Target {
         if (loss != null) {
             return;
         }
-        loss = how;
-        if (link != null) {
-            link.close();
-        }
+        end(how);
         owner.lost(this, how);
         Call interrupted = call;
         call = null;
@@ -309,10 +354,17 @@ public final class Target {
             if (isIdle && call == null && showing == null) {
                 write(FrontendMessage.TERMINATE);
             }
-            loss = Loss.UNEXPLAINED;
-            if (link != null) {
-                link.close();
-            }
+            end(Loss.UNEXPLAINED);
+        }
+    }
+
+    private void end(Loss how) {
+        loss = how;
+        if (link != null) {
+            link.close();
+        }
+        if (observer != null) {
+            observer.ended();
         }
     }
 
@@ -371,6 +423,9 @@ public final class Target {
 
     private void take() {
         char type = answers.type();
+        if (type == 'S' && answers.isFirst()) {
+            noteReport(answers.bytes());
+        }
         if (type == Control.TYPE) {
             control(Control.decode(answers));
         } else if (BackendMessage.isFatal(answers)) {
@@ -390,6 +445,11 @@ public final class Target {
         }
     }
 
+    private void noteReport(Buffer message) {
+        String name = Messages.text(message, Frames.HEADER_BYTES);
+        reports.put(name, Messages.text(message, Frames.HEADER_BYTES + name.length() + 1));
+    }
+
     /** A backend sends a warning, and no error, when its server stops in immediate mode or after a crash. */
     private boolean announcesShutdown(String sqlState) {
         boolean isShutdown = sqlState.equals(SqlState.CRASH_SHUTDOWN) || sqlState.equals(SqlState.ADMIN_SHUTDOWN);
@@ -403,6 +463,13 @@ public final class Target {
             appliedIndex = index;
         } else if (message instanceof Control.Lost(boolean hadNoEffect, boolean isStalled, Buffer answer)) {
             lose(new Loss(hadNoEffect, isStalled, null, answer.length() == 0 ? null : answer));
+        } else if (message instanceof Control.Admitted place) {
+            admitted = place;
+        } else if (message instanceof Control.Full) {
+            foundNoPlace = true;
+            lose(Loss.UNEXPLAINED);
+        } else if (message instanceof Control.Claim(Duration waited) && observer != null) {
+            observer.claimed(waited);
         }
     }
 

@@ -3,6 +3,7 @@ package io.omnisql.node.session.backend;
 import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.session.leader.PrimarySessions;
+import io.omnisql.node.session.pool.Ticket;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.client.SessionDefaults;
@@ -60,8 +61,13 @@ public final class Targets {
     private String serverVersion = "";
     private boolean pipelineOpensBlock;
 
-    /** A new target and the answer to its startup. */
-    public record Opened(Target target, Answer greeting) {}
+    /**
+     * A new target.
+     *
+     * @param greeting the answer to its startup
+     * @param settings the answer to the question of {@link Borrower#logIn}
+     */
+    public record Opened(Target target, Answer greeting, Answer settings) {}
 
     /** @param parameters the client's startup parameters */
     public Targets(Context loop, Servers servers, Target.Owner owner, Map<String, String> parameters) {
@@ -69,7 +75,7 @@ public final class Targets {
         this.servers = servers;
         this.owner = owner;
         this.isSuperuser = Names.SUPERUSER.equals(parameters.get("user"));
-        this.parameters = new LinkedHashMap<>(parameters);
+        this.parameters = isSuperuser ? new LinkedHashMap<>(parameters) : parameters;
         if (isSuperuser) { // The later options and all other parameters take precedence.
             this.parameters.put("options", NO_OWN_DEFAULTS + parameters.getOrDefault("options", ""));
         }
@@ -81,22 +87,52 @@ public final class Targets {
         return target == null || target.loss() != null ? null : target;
     }
 
-    /** Opens the target at this site. Fails with {@link SqlFailure} if PostgreSQL refuses the client, otherwise if it is unavailable. */
-    public Future<Opened> open(Site site, Duration limit) {
+    /** Opens the target at this site without a pool. Fails like {@link #start}. */
+    Future<Opened> open(Site site, Duration limit) {
         Server server = servers.at(site);
         if (server == null) {
             return Future.failedFuture("There is no server");
         }
         var target = new Target(loop, server, owner);
         bySite.put(site, target);
-        Buffer script = isSuperuser ? Origin.SUPERUSER_SCRIPT : Origin.SCRIPT;
-        return target.open(startup(origin == null ? parameters : origin.addTo(parameters)), script, limit)
-                .map(greeting -> opened(target, greeting))
+        return start(target, null, limit);
+    }
+
+    /** A target that is not open yet. Its messages and its loss are not the client's before {@link #add}. */
+    Target create(Server server) {
+        return new Target(loop, server, owner::handle);
+    }
+
+    /** Treats another client's former target like one from {@link #create}. */
+    void supervise(Target target) {
+        target.setOwner(owner::handle);
+    }
+
+    /** Starts the backend. Fails with {@link SqlFailure} if PostgreSQL refuses the client, otherwise if it is unavailable. */
+    Future<Opened> start(Target target, @Nullable Ticket ticket, Duration limit) {
+        var all = new LinkedHashMap<>(origin == null ? parameters : origin.addTo(parameters));
+        if (ticket != null) {
+            all.put(Ticket.PARAMETER, ticket.text());
+        }
+        return target.open(startup(all), isSuperuser ? Origin.SUPERUSER_SCRIPT : Origin.SCRIPT, limit)
+                .map(greeting -> greeted(target, greeting, Answer.NONE))
                 .onFailure(refused -> target.close(true))
                 .recover(failure -> Future.failedFuture(refusal(target, failure)));
     }
 
-    private Opened opened(Target target, Answer greeting) {
+    /** The target is the client's from now on. */
+    void add(Target target) {
+        target.setOwner(owner);
+        bySite.put(target.site(), target);
+    }
+
+    /** The target is no longer the client's. */
+    void remove(Target target) {
+        bySite.remove(target.site(), target);
+    }
+
+    /** Takes the answer to a startup. Throws {@link SqlFailure} if that has another role or database than the client's first. */
+    Opened greeted(Target target, Answer greeting, Answer settings) {
         Origin found = Origin.of(greeting);
         if (origin == null) {
             origin = found;
@@ -114,7 +150,7 @@ public final class Targets {
                         .isPresent();
             }
         }
-        return new Opened(target, greeting);
+        return new Opened(target, greeting, settings);
     }
 
     /** That of the target that was opened last; empty before the first. */
@@ -135,6 +171,19 @@ public final class Targets {
     /** The object id of the role that has logged in. Requires that a target has been opened. */
     public String roleId() {
         return Objects.requireNonNull(origin).roleId();
+    }
+
+    /** The name of the role that has logged in. */
+    String role() {
+        return parameters.getOrDefault("user", "");
+    }
+
+    Map<String, String> parameters() {
+        return parameters;
+    }
+
+    Context loop() {
+        return loop;
     }
 
     String databaseId() {
@@ -160,8 +209,7 @@ public final class Targets {
         String database = parameters.getOrDefault("database", "");
         all.put("database", database.isEmpty() ? parameters.getOrDefault("user", "") : database);
         all.put("application_name", PrimarySessions.CHORE);
-        // The owner only handles its events: the messages and the loss of this target are not the client's.
-        var beside = new Target(loop, server, event -> owner.handle(event));
+        Target beside = create(server);
         return beside.open(startup(all), FrontendMessage.query(SessionDefaults.IGNORE + ";" + sql), limit)
                 .andThen(done -> beside.close(true));
     }

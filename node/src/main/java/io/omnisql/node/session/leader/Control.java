@@ -107,6 +107,22 @@ public sealed interface Control {
      */
     record Lost(boolean hadNoEffect, boolean isStalled, Buffer answer) implements Control {}
 
+    /**
+     * A server's node to a pool, first message: the backend has a place. Like the next two, it goes only to a pool that has sent a ticket.
+     *
+     * @param mayShare whether the backend may serve several clients, and its client may be without a backend
+     * @param isReserved whether the place is one of those for administrators
+     * @param defaults a digest of the settings of its role and database
+     * @param catalogVersion that of the server before the login
+     */
+    record Admitted(boolean mayShare, boolean isReserved, long defaults, long catalogVersion) implements Control {}
+
+    /** A server's node to a pool, only message: there is no place for the backend. */
+    record Full() implements Control {}
+
+    /** A server's node to a pool, between any two messages: a request of another pool has waited this long for a place. */
+    record Claim(Duration waited) implements Control {}
+
     /** The message as bytes. */
     default Buffer encode() {
         Buffer out = Messages.begin(TYPE);
@@ -128,6 +144,13 @@ public sealed interface Control {
                         out.appendByte((byte) 'l')
                                 .appendByte(bits(hadNoEffect, isStalled))
                                 .appendBuffer(answer);
+                    case Admitted(boolean mayShare, boolean isReserved, long defaults, long version) ->
+                        out.appendByte((byte) 'p')
+                                .appendByte(bits(mayShare, isReserved))
+                                .appendLong(defaults)
+                                .appendLong(version);
+                    case Full() -> out.appendByte((byte) 'f');
+                    case Claim(Duration waited) -> out.appendByte((byte) 'w').appendLong(waited.toMillis());
                 });
     }
 
@@ -160,6 +183,9 @@ public sealed interface Control {
                                 : OptionalLong.empty(),
                         in.length() > at + 2 * Long.BYTES && in.getByte(at + 2 * Long.BYTES) != 0);
             case 'l' -> new Lost(bit(in, 0), bit(in, 1), in.getBuffer(at + 1, in.length()));
+            case 'p' -> new Admitted(bit(in, 0), bit(in, 1), in.getLong(at + 1), in.getLong(at + 1 + Long.BYTES));
+            case 'f' -> new Full();
+            case 'w' -> new Claim(Duration.ofMillis(in.getLong(at)));
             default -> throw new ProtocolViolation("unknown control message from the other node");
         };
     }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The client sessions of this node's primary. They end with its term. Thread-safe. */
@@ -34,8 +35,20 @@ public final class PrimarySessions implements ClientSessions {
     private final Semaphore chores = new Semaphore(CHORES_MAX);
     private final Replication replication;
     private final Sockets sockets;
+    private final Gate gate;
     private @Nullable Tenure tenure;
     private volatile boolean isStopped;
+
+    /** Decides whether a client's backend may start. */
+    public interface Gate {
+        /**
+         * Returns the link for this StartupMessage, on the event loop.
+         *
+         * @param server stands for the current run of PostgreSQL
+         * @param connect starts the backend
+         */
+        Future<Link> open(Context loop, Object server, Buffer startup, Supplier<Future<Link>> connect);
+    }
 
     /** What the sessions of one term share. */
     record Tenure(
@@ -60,7 +73,8 @@ public final class PrimarySessions implements ClientSessions {
     }
 
     /** The caller must call {@link #clusterChanged} after each change of the primary. */
-    public PrimarySessions(Replication replication, Sockets sockets) {
+    public PrimarySessions(Replication replication, Sockets sockets, Gate gate) {
+        this.gate = gate;
         this.replication = replication;
         this.sockets = sockets;
     }
@@ -82,7 +96,11 @@ public final class PrimarySessions implements ClientSessions {
         }
         String database = superusersDatabase(startup, CHORE);
         if (database == null || database.equals(Names.MAINTENANCE_DATABASE)) {
-            return connect(loop, current, startup, isRelayed, ChoreVisit.none());
+            return gate.open(
+                    loop,
+                    current.primary().term(),
+                    startup,
+                    () -> connect(loop, current, startup, isRelayed, ChoreVisit.none()));
         }
         ChoreVisit visit = ChoreVisit.start(replication.queries(), database, chores);
         return Future.fromCompletionStage(visit.begun(), loop)

@@ -58,8 +58,12 @@ public final class Relay implements Link.Listener {
                 primary.cancel(term, key).onComplete(done -> peer.close());
             case Control.CancelSession(CancelKey key) ->
                 cancelSession.apply(key).onComplete(done -> peer.close());
-            case Control.Start _, Control.Applied _, Control.Lost _ ->
-                throw new IllegalStateException("Unexpected first message " + first);
+            case Control.Start _,
+                    Control.Applied _,
+                    Control.Lost _,
+                    Control.Admitted _,
+                    Control.Full _,
+                    Control.Claim _ -> throw new IllegalStateException("Unexpected first message " + first);
         };
     }
 

@@ -7,34 +7,49 @@ import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.vertx.core.buffer.Buffer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that only runs one prepared query or write in the unnamed portal: Bind, perhaps Describe, Execute and Sync. The statement has no
- * hints or traits, and calls no function of a client.
+ * A request that only runs one query or write: a Query, or Bind, perhaps Describe, Execute and Sync for the unnamed portal, perhaps after a
+ * Parse of the unnamed statement. The statement has no hints or traits, and calls no function of a client.
  *
  * @param bytes all its messages
+ * @param definition that of its Parse
  */
-public record PlainRequest(Statement statement, Buffer bytes) {
-    private static final int BYTES_MAX = 16 << 10;
+public record PlainRequest(
+        Statement statement, Buffer bytes, @Nullable Prepared definition) {
+    static final int BYTES_MAX = 16 << 10;
+
     private static final Buffer END = FrontendMessage.execute("").appendBuffer(FrontendMessage.SYNC);
     private static final Buffer DESCRIBED_END =
             FrontendMessage.describe('P', "").appendBuffer(END);
     private static final Request ANY_READ = Request.running(Kind.READ);
     private static final Request ANY_WRITE = Request.running(Kind.WRITE);
 
-    /** Null unless the bytes are exactly one such request. They must begin with the header of a Bind of this size. */
-    static @Nullable PlainRequest of(Buffer bytes, int bindBytes, Function<String, Statement> prepared) {
-        if (bytes.length() > BYTES_MAX || bindBytes >= bytes.length() || bytes.getByte(Frames.HEADER_BYTES) != 0) {
+    /** The name of the statement, if the bytes from this offset on are exactly a Bind of the unnamed portal and its execution. */
+    static @Nullable String boundStatement(Buffer bytes, int start) {
+        int body = start + Frames.HEADER_BYTES;
+        if (body >= bytes.length() || bytes.getByte(start) != 'B' || bytes.getByte(body) != 0) {
             return null;
         }
-        Buffer rest = bytes.slice(bindBytes, bytes.length());
-        if (!rest.equals(DESCRIBED_END) && !rest.equals(END)) {
+        long end = start + 1L + bytes.getInt(start + 1);
+        if (end <= body || end >= bytes.length()) {
             return null;
         }
-        Statement statement = prepared.apply(Messages.text(bytes.slice(0, bindBytes), Frames.HEADER_BYTES + 1));
-        return isPlain(statement) ? new PlainRequest(statement, bytes) : null;
+        Buffer rest = bytes.slice((int) end, bytes.length());
+        return rest.equals(DESCRIBED_END) || rest.equals(END)
+                ? Messages.text(bytes.slice(0, (int) end), body + 1)
+                : null;
+    }
+
+    /** Null unless the statement is plain. */
+    static @Nullable PlainRequest of(Statement statement, Buffer bytes, @Nullable Prepared definition) {
+        boolean isPlain = (statement.kind() == Kind.READ || statement.kind() == Kind.WRITE)
+                && statement.traits().isEmpty()
+                && statement.hints().isEmpty()
+                && statement.routines().isEmpty()
+                && statement.names().footprint().equals(Footprint.NONE);
+        return isPlain ? new PlainRequest(statement, bytes, definition) : null;
     }
 
     /** Whether the statement is a query. Otherwise it changes rows. */
@@ -42,16 +57,18 @@ public record PlainRequest(Statement statement, Buffer bytes) {
         return statement.kind() == Kind.READ;
     }
 
+    /** Whether it is a Query of the simple protocol. */
+    public boolean isSimple() {
+        return bytes.getByte(0) == 'Q';
+    }
+
+    /** Whether it drops the unnamed statement, or replaces it by its {@link #definition}. */
+    public boolean replacesUnnamedStatement() {
+        return bytes.getByte(0) != 'B';
+    }
+
     /** Its route, which is the same for all plain statements of a kind. */
     public Route route(RequestRouter.SessionView session, RequestRouter.ClusterView cluster) {
         return RequestRouter.route(isRead() ? ANY_READ : ANY_WRITE, session, cluster);
-    }
-
-    private static boolean isPlain(Statement statement) {
-        return (statement.kind() == Kind.READ || statement.kind() == Kind.WRITE)
-                && statement.traits().isEmpty()
-                && statement.hints().isEmpty()
-                && statement.routines().isEmpty()
-                && statement.names().footprint().equals(Footprint.NONE);
     }
 }

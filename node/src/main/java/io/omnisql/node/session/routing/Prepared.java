@@ -2,10 +2,14 @@ package io.omnisql.node.session.routing;
 
 import io.omnisql.postgres.sql.Statement;
 import io.vertx.core.buffer.Buffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One definition of a prepared statement. Two definitions are equal only if they are the same object. */
 public final class Prepared {
+    /** Stands for a statement of a backend that no session may use. */
+    public static final Prepared OBSOLETE = new Prepared(Statement.UNKNOWN, null, null);
+
     private static final int OVERHEAD_BYTES = 512;
 
     private final Statement statement;
@@ -42,6 +46,11 @@ public final class Prepared {
     /** The raw text of the PREPARE statement that defines it, if any. */
     public @Nullable String sql() {
         return sql;
+    }
+
+    /** Whether both have the same name, text and types of parameters. */
+    public boolean hasTextOf(@Nullable Prepared other) {
+        return other != null && canBeCopied() && Objects.equals(parse, other.parse) && Objects.equals(sql, other.sql);
     }
 
     boolean canBeCopied() {

@@ -54,6 +54,10 @@ public final class RequestReader {
 
     private final Map<String, Statement> portals = new HashMap<>();
     private List<Message> messages = new ArrayList<>();
+
+    /** The statements of the next message, if {@link #peekPlain} has read them. */
+    private @Nullable List<Statement> peeked;
+
     private int bytes;
     private int reserved;
     private boolean isAnswerDue;
@@ -104,15 +108,59 @@ public final class RequestReader {
     }
 
     /** The next request, if it is plain and nothing follows it; otherwise null. It stays unread until {@link #skip} or {@link #next}. */
-    public @Nullable PlainRequest peekPlain() {
+    public @Nullable PlainRequest peekPlain(Dialect dialect) {
         int size = messages.isEmpty() ? input.nextSize() : 0;
-        return size > 0 && input.nextType() == 'B' ? PlainRequest.of(input.peekUnread(), size, this::statement) : null;
+        if (size <= BODY || input.unread() < size || input.unread() > PlainRequest.BYTES_MAX) {
+            return null;
+        }
+        Buffer all = input.peekUnread();
+        return switch (input.nextType()) {
+            case 'B' ->
+                PlainRequest.boundStatement(all, 0) instanceof String name
+                        ? PlainRequest.of(statement(name), all, null)
+                        : null;
+            case 'Q' -> size == all.length() ? peekText(queryText(all), all, null, dialect) : null;
+            case 'P' -> {
+                Buffer parse = all.slice(0, size);
+                yield all.getByte(BODY) == 0 && "".equals(PlainRequest.boundStatement(all, size))
+                        ? peekText(parseText(parse, ""), all, parse, dialect)
+                        : null;
+            }
+            default -> null;
+        };
+    }
+
+    private @Nullable PlainRequest peekText(byte[] sql, Buffer all, @Nullable Buffer parse, Dialect dialect) {
+        peeked = Classifier.classify(sql, dialect);
+        if (peeked.size() != 1) {
+            return null;
+        }
+        Statement only = peeked.getFirst();
+        return PlainRequest.of(only, all, parse == null ? null : Prepared.byMessage(only, parse.copy()));
+    }
+
+    /** The statements of the current message. */
+    private List<Statement> classify(byte[] sql, Dialect dialect) {
+        List<Statement> known = peeked;
+        peeked = null;
+        return known == null ? Classifier.classify(sql, dialect) : known;
+    }
+
+    private static byte[] queryText(Buffer query) {
+        return query.getBytes(BODY, query.length() - 1);
+    }
+
+    private static byte[] parseText(Buffer parse, String name) {
+        return Messages.text(parse, BODY + name.length() + 1).getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Drops the request that {@link #peekPlain} has returned, because it is answered. No bytes may have been added since. */
     public void skip(PlainRequest answered) {
         Buffer _ = input.takeUnread();
-        portals.put("", answered.statement());
+        peeked = null;
+        if (!answered.isSimple()) {
+            portals.put("", answered.statement());
+        }
     }
 
     /** Whether messages wait for the end of their request, and no further one has begun to arrive. */
@@ -215,8 +263,7 @@ public final class RequestReader {
         if (!input.isLast() || frame.length() == BODY) {
             return new Message('Q', frame, null, List.of(Statement.UNKNOWN), null);
         }
-        List<Statement> statements =
-                new ArrayList<>(Classifier.classify(frame.getBytes(BODY, frame.length() - 1), dialect));
+        List<Statement> statements = new ArrayList<>(classify(queryText(frame), dialect));
         Map<String, Statement> bodies = new HashMap<>();
         statements.replaceAll(statement -> {
             if (statement.body() != null) {
@@ -240,8 +287,7 @@ public final class RequestReader {
         Prepared definition = Prepared.byMessage(Statement.UNKNOWN, null);
         Buffer sent = frame;
         if (input.isLast()) {
-            byte[] sql = Messages.text(frame, BODY + name.length() + 1).getBytes(StandardCharsets.ISO_8859_1);
-            List<Statement> statements = Classifier.classify(sql, dialect);
+            List<Statement> statements = classify(parseText(frame, name), dialect);
             // PostgreSQL refuses a Parse with several statements.
             Statement statement = statements.isEmpty() ? Statement.EMPTY : statements.getFirst();
             sent = isShowAll(statements) ? FrontendMessage.parse(name, defaults.showAllQuery(), List.of()) : frame;

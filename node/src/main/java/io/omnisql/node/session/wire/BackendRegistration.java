@@ -27,12 +27,8 @@ final class BackendRegistration extends ChannelInboundHandlerAdapter {
 
     /** Call it before the StartupMessage is sent. It does nothing for a session without an address. */
     static void install(Channel backend, Buffer startup, ClientLog log) {
-        // Not StartupPacket.decode: with the node's parameters, the packet may exceed the limits for a client's.
-        String[] texts = startup.getString(2 * Integer.BYTES, startup.length()).split("\0", -1);
-        for (int name = 0; name + 1 < texts.length; name += 2) {
-            if (texts[name].equals(Startup.CLIENT_ADDRESS)) {
-                backend.pipeline().addFirst(new BackendRegistration(log, texts[name + 1]));
-            }
+        if (Startup.ownParameters(startup).get(Startup.CLIENT_ADDRESS) instanceof String address) {
+            backend.pipeline().addFirst(new BackendRegistration(log, address));
         }
     }
 

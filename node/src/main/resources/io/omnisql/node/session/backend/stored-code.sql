@@ -60,6 +60,9 @@ object (class, id, name, use, writes, tree) AS MATERIALIZED (
     FROM pg_event_trigger, unnest('{create, alter, drop, grant, revoke, reindex}'::name[]) AS verb WHERE evtevent <> 'login'),
 definition (name, use, source) AS (
   SELECT proname, use, source FROM routine
+  -- The SET clause of a function defines a custom setting for good.
+  UNION ALL SELECT routine.proname, use, format('set local %I', split_part(setting, '=', 1))
+    FROM routine JOIN pg_proc USING (oid), unnest(proconfig) AS setting WHERE setting ~ '^[^=]*[.]'
   UNION ALL SELECT coalesce(name, ''), coalesce(object.use, 'ANY'), format('%I(', proname)
     FROM routine JOIN pg_depend ON refclassid = 'pg_proc'::regclass AND refobjid = routine.oid
       LEFT JOIN object ON class = classid AND id = objid

@@ -3,7 +3,6 @@ package io.omnisql.operator.dependent.gateway;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.omnisql.base.settings.ParameterCatalog;
 import io.omnisql.operator.api.GatewaySpec;
 import io.omnisql.operator.dependent.desired.DesiredState;
 import io.omnisql.operator.dependent.desired.SettingsText;
@@ -47,7 +46,7 @@ public final class GatewayObjects {
     private static Map<String, String> settings(DesiredState desired, @Nullable GatewaySpec spec) {
         var settings = new TreeMap<>(NodeConfigMap.connectionSettings(desired));
         if (spec != null) {
-            settings.put(ParameterCatalog.KEY_PREFIX + "max_connections", Integer.toString(spec.maxConnections()));
+            settings.put("omnisql.sql.max-clients", Integer.toString(spec.maxConnections()));
         }
         return settings;
     }

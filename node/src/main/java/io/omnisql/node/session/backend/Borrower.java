@@ -1,0 +1,311 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.session.pool.Ticket;
+import io.omnisql.node.session.pool.Tie;
+import io.omnisql.node.session.routing.Site;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Gets the backends of one session from the pools, and offers them to other sessions while it does not need them. Event loop only. */
+public final class Borrower {
+    private static final Site[] SITES = Site.values();
+    private static final int CUSTOM_NAMES_MAX = 256;
+
+    /** A client that calls currval or lastval does so within this time after its write. */
+    private static final Duration SEQUENCE_READ_MAX = Duration.ofSeconds(1);
+
+    private final Targets targets;
+    private final SessionState state;
+    private final @Nullable BackendPools pools;
+    private final Runnable surveyor;
+    private final Map<Site, Lease> leases = new EnumMap<>(Site.class);
+    private @Nullable BackendRequest request;
+
+    /** That of the backend which the session has got last; null if it could not be shared. */
+    private @Nullable SessionKind kind;
+
+    /** The custom settings that a single backend of this session might have defined by now. */
+    private Set<String> customNames = Set.of();
+
+    private Map<String, String> knownSettings = Map.of();
+    private @Nullable LastLogin login;
+
+    /**
+     * @param pools null for a session that has backends of its own, which the servers do not count
+     * @param surveyor makes the idle session look up its last statements, and then {@link #offer} again
+     */
+    public Borrower(Targets targets, SessionState state, @Nullable BackendPools pools, Runnable surveyor) {
+        this.targets = targets;
+        this.state = state;
+        this.pools = pools;
+        this.surveyor = surveyor;
+    }
+
+    /**
+     * Gets the first target. Fails like {@link #open}.
+     *
+     * @param question messages with one Sync that read settings of a new session; null for none
+     */
+    public Future<Targets.Opened> logIn(Site site, @Nullable Buffer question, Duration timeout, Duration limit) {
+        Server server = targets.servers().at(site);
+        if (server == null || pools == null) {
+            return targets.open(site, limit).compose(opened -> ask(opened, question, limit));
+        }
+        BackendPool pool = pools.at(targets.loop(), server);
+        login = pool.lastLogin(targets.parameters());
+        login.count();
+        return run(new BackendRequest(targets, pools, pool, new Login(login, question, limit), timeout));
+    }
+
+    /**
+     * Gets a target at this site. Fails with {@link SqlFailure} if PostgreSQL refuses the client or no backend is free in time,
+     * otherwise if the server is unavailable.
+     *
+     * @param timeout for the wait until a backend is free
+     * @param limit for each answer of the server
+     */
+    public Future<Targets.Opened> open(Site site, Duration timeout, Duration limit) {
+        Server server = targets.servers().at(site);
+        if (server == null || pools == null) {
+            return targets.open(site, limit);
+        }
+        offer(); // Otherwise sessions at two servers could wait for each other.
+        BackendPool pool = pools.at(targets.loop(), server);
+        return run(new BackendRequest(targets, pools, pool, new Move(limit), timeout))
+                .andThen(_ -> retain());
+    }
+
+    private Future<Targets.Opened> run(BackendRequest next) {
+        request = next;
+        return next.run();
+    }
+
+    private static Future<Targets.Opened> ask(Targets.Opened opened, @Nullable Buffer question, Duration limit) {
+        return question == null
+                ? Future.succeededFuture(opened)
+                : opened.target()
+                        .call(question, 1, limit)
+                        .map(answer -> new Targets.Opened(opened.target(), opened.greeting(), answer));
+    }
+
+    /** Whether {@link #stopWaiting} can end the last {@link #open}. */
+    public boolean isWaiting() {
+        return request != null && !request.isOver();
+    }
+
+    /** Ends the wait of {@link #open} without a result. */
+    public void stopWaiting() {
+        if (request != null) {
+            request.cancel();
+            request = null;
+        }
+        retain();
+    }
+
+    /** A term, the primary or the standby has changed. */
+    public void clusterChanged() {
+        if (request != null) {
+            request.clusterChanged();
+        }
+    }
+
+    /** The session is outside a transaction, and uses none of its backends now. The pools may take them until {@link #retain}. */
+    public void offer() {
+        for (Site site : SITES) {
+            Lease lease = leases.get(site);
+            if (lease != null && !lease.isOffered() && lease.target().loss() == null) {
+                updateKind(lease);
+                lease.offer(tieTo(lease));
+            }
+        }
+    }
+
+    /** The session needs the backends that it still has. */
+    public void retain() {
+        for (Site site : SITES) {
+            if (leases.get(site) instanceof Lease lease) {
+                lease.retain();
+            }
+        }
+    }
+
+    /** The client has left. If it was idle, another may take its backends over for a moment. The caller closes those that remain. */
+    public void close(boolean isIdle) {
+        stopWaiting();
+        for (Site site : SITES) {
+            Lease lease = leases.get(site);
+            if (isIdle && lease != null && lease.target().loss() == null && login != null && login.isFrequent()) {
+                updateKind(lease);
+                if (lease.kind() != null && state.tieTo(lease.target()) == Tie.NONE) {
+                    lease.offer(Tie.ABANDONED);
+                }
+            }
+        }
+    }
+
+    private void updateKind(Lease lease) {
+        Traces traces = lease.target().traces();
+        addNames(traces.customNames());
+        boolean isPrivate = traces.isPrivate() || !state.isPinning() || customNames.size() > CUSTOM_NAMES_MAX;
+        lease.setKind(!isPrivate && lease.kind() instanceof SessionKind known ? known.with(customNames) : null);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // The map is replaced when a setting changes.
+    private void addNames(Set<String> names) {
+        if (customNames.size() <= CUSTOM_NAMES_MAX
+                && (knownSettings != state.changedSettings() || !customNames.containsAll(names))) {
+            knownSettings = state.changedSettings();
+            customNames = Stream.of(customNames, names, knownSettings.keySet())
+                    .flatMap(Set::stream)
+                    .filter(Traces::isCustom)
+                    .collect(Collectors.toUnmodifiableSet());
+        }
+    }
+
+    private Tie tieTo(Lease lease) {
+        Tie ofState = state.tieTo(lease.target());
+        if (!lease.admitted().mayShare() || lease.admitted().isReserved()) {
+            return Tie.PINNED;
+        }
+        if (ofState != Tie.NONE) {
+            return ofState;
+        }
+        Traces traces = lease.target().traces();
+        BackendPools all = Objects.requireNonNull(pools);
+        if (traces.readsSequences()) {
+            all.sequenceWasRead();
+        }
+        boolean hasDrawn = traces.hasDrawnSince(System.nanoTime() - SEQUENCE_READ_MAX.toNanos());
+        if (traces.hasShownProcessId() || (hasDrawn && all.expectsReadOfSequence())) {
+            return Tie.ATTACHED;
+        }
+        return lease.isAnnounced() ? Tie.ANNOUNCED : Tie.NONE;
+    }
+
+    void gaveUp(Lease lease) {
+        leases.remove(lease.target().site(), lease);
+        targets.remove(lease.target());
+        state.left(lease.target());
+    }
+
+    void survey() {
+        surveyor.run();
+    }
+
+    private void take(Targets.Opened opened, @Nullable Lease lease, boolean isNew, boolean isLogin) {
+        targets.add(opened.target());
+        request = null;
+        if (lease == null) {
+            leases.remove(opened.target().site());
+            return;
+        }
+        if (isNew && lease.admitted().mayShare()) {
+            long defaults = lease.admitted().defaults();
+            lease.setKind(new SessionKind(targets.parameters(), Origin.of(opened.greeting()), defaults, Set.of()));
+        }
+        kind = lease.kind();
+        leases.put(opened.target().site(), lease);
+        lease.grant(this, isLogin);
+    }
+
+    /** The session has no backend yet. */
+    private final class Login implements BackendRequest.Purpose {
+        private final LastLogin last;
+        private final @Nullable Buffer question;
+        private final Duration limit;
+
+        Login(LastLogin last, @Nullable Buffer question, Duration limit) {
+            this.last = last;
+            this.question = question;
+            this.limit = limit;
+        }
+
+        @Override
+        public @Nullable SessionKind kind() {
+            return last.checked() instanceof LastLogin.Checked checked ? checked.kind() : null;
+        }
+
+        @Override
+        public Future<Targets.Opened> start(Target target, Ticket ticket) {
+            return targets.start(target, ticket, limit).compose(opened -> ask(opened, question, limit));
+        }
+
+        @Override
+        public Future<Targets.Opened> adopt(Lease lease) {
+            Target target = lease.target();
+            return lease.reset(Map.of(), Map.of(), limit).map(_ -> {
+                LastLogin.Checked checked = last.checked();
+                if (checked == null || !checked.kind().equals(lease.kind()) || !checked.holdsAt(target)) {
+                    last.set(null);
+                    throw new UnsuitableBackend();
+                }
+                return targets.greeted(target, checked.greeting(), checked.settings());
+            });
+        }
+
+        @Override
+        public void finish(Targets.Opened opened, @Nullable Lease lease, boolean isNew) {
+            take(opened, lease, isNew, true);
+            if (isNew && lease != null && lease.kind() instanceof SessionKind found) {
+                long version = lease.admitted().catalogVersion();
+                Map<String, String> reports = Map.copyOf(opened.target().reports());
+                last.set(new LastLogin.Checked(found, version, reports, opened.greeting(), opened.settings()));
+            }
+        }
+    }
+
+    /** The session has lost its backend, has given it up, or needs one at its other server. */
+    private final class Move implements BackendRequest.Purpose {
+        private final Duration limit;
+
+        Move(Duration limit) {
+            this.limit = limit;
+        }
+
+        @Override
+        public @Nullable SessionKind kind() {
+            addNames(Set.of());
+            return kind == null ? null : kind.with(customNames);
+        }
+
+        @Override
+        public Future<Targets.Opened> start(Target target, Ticket ticket) {
+            return targets.start(target, ticket, limit);
+        }
+
+        @Override
+        public Future<Targets.Opened> adopt(Lease lease) {
+            Target target = lease.target();
+            return lease.reset(state.changedSettings(), state.statements().all(), limit)
+                    .map(_ -> {
+                        if (!state.hasReported(target.reports())) {
+                            throw new UnsuitableBackend();
+                        }
+                        return new Targets.Opened(target, Answer.NONE, Answer.NONE);
+                    });
+        }
+
+        @Override
+        public void finish(Targets.Opened opened, @Nullable Lease lease, boolean isNew) {
+            take(opened, lease, isNew, false);
+        }
+    }
+
+    /** A backend differs from a new one even after its reset. */
+    private static final class UnsuitableBackend extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        UnsuitableBackend() {
+            super("The backend does not suit the session", null, false, false);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.replication.Replication;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What a pool knows of the logins with one set of startup parameters. Event loop only. */
+final class LastLogin {
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+    private static final int FREQUENT_PER_SECOND = 20;
+
+    /**
+     * A login that PostgreSQL has checked. While the catalog has that version, it would check and answer the next in the same way.
+     *
+     * @param reports the settings that it has reported
+     * @param settings its answer to the question that each login asks
+     */
+    record Checked(
+            SessionKind kind, long catalogVersion, Map<String, String> reports, Answer greeting, Answer settings) {
+        boolean holdsAt(Target target) {
+            return catalogVersion != Replication.CATALOG_CHANGING
+                    && catalogVersion == target.catalogVersion()
+                    && reports.equals(target.reports());
+        }
+    }
+
+    private @Nullable Checked checked;
+    private long checkedNanos;
+    private long secondNanos = System.nanoTime();
+    private int inSecond;
+    private int inLastSecond;
+
+    /** Null after a second, because a reload of the configuration changes no catalog. */
+    @Nullable
+    Checked checked() {
+        return System.nanoTime() - checkedNanos < SECOND ? checked : null;
+    }
+
+    void set(@Nullable Checked login) {
+        checked = login;
+        checkedNanos = System.nanoTime();
+    }
+
+    void count() {
+        advance();
+        inSecond++;
+    }
+
+    /** Whether another login is likely to come in a moment. */
+    boolean isFrequent() {
+        advance();
+        return Math.max(inSecond, inLastSecond) >= FREQUENT_PER_SECOND;
+    }
+
+    private void advance() {
+        long passed = System.nanoTime() - secondNanos;
+        if (passed >= SECOND) {
+            inLastSecond = passed < 2 * SECOND ? inSecond : 0;
+            inSecond = 0;
+            secondNanos += passed;
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.pool.Tie;
+import io.omnisql.node.session.routing.Prepared;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A backend of a {@link BackendPool}, and the session that has it now. Event loop only. */
+final class Lease implements Target.Observer {
+    private final BackendPool pool;
+    private final Target target;
+    private final Control.Admitted admitted;
+    private @Nullable Borrower holder;
+    private @Nullable SessionKind kind;
+    private boolean isAnnounced;
+
+    /** Set while the pool may take it. */
+    private @Nullable Tie tie;
+
+    /** The version of the catalog that the backend's prepared statements are known to fit. */
+    private long statementsVersion;
+
+    Lease(BackendPool pool, Target target, Control.Admitted admitted) {
+        this.pool = pool;
+        this.target = target;
+        this.admitted = admitted;
+        this.statementsVersion = admitted.catalogVersion();
+        pool.added();
+        target.observe(this);
+    }
+
+    Target target() {
+        return target;
+    }
+
+    Control.Admitted admitted() {
+        return admitted;
+    }
+
+    /** @param announces whether the client gets the process id of this backend at its login */
+    void grant(Borrower borrower, boolean announces) {
+        holder = borrower;
+        isAnnounced = announces;
+    }
+
+    boolean isAnnounced() {
+        return isAnnounced;
+    }
+
+    /** That of the sessions which can take it over; null if none can. */
+    @Nullable
+    SessionKind kind() {
+        return kind;
+    }
+
+    void setKind(@Nullable SessionKind next) {
+        kind = next;
+    }
+
+    /** Lets the pool take it, possibly at once. */
+    void offer(Tie strength) {
+        retain();
+        tie = strength;
+        if (strength == Tie.ABANDONED) {
+            takeFromHolder();
+        }
+        pool.idle(this, kind, strength);
+    }
+
+    /** Reverses {@link #offer}. */
+    void retain() {
+        if (tie != null) {
+            pool.busy(this, tie);
+            tie = null;
+        }
+    }
+
+    boolean isOffered() {
+        return tie != null;
+    }
+
+    /** The session forgets the backend. */
+    void takeFromHolder() {
+        if (holder != null) {
+            holder.gaveUp(this);
+            holder = null;
+            target.setOwner(Runnable::run);
+            target.setPaused(false);
+        }
+    }
+
+    /** Lets the session find the tie of {@link Tie#UNKNOWN}. */
+    void survey() {
+        if (holder != null) {
+            holder.survey();
+        }
+    }
+
+    /**
+     * Removes what the last client has left, and sets these settings. A prepared statement stays only if the next client has the same, and
+     * preparing it again would give the same. Fails if PostgreSQL refuses a setting.
+     */
+    Future<Void> reset(Map<String, String> settings, Map<String, Prepared> statements, Duration limit) {
+        boolean keepsPlans =
+                !target.traces().hasChangedSettings() && target.settings().equals(settings);
+        target.forgetTraces();
+        return StateCopy.reset(target, settings, keepsPlans ? statements : Map.of(), keepsPlans, limit)
+                .onSuccess(_ -> {
+                    long version = target.catalogVersion();
+                    boolean fit = version == statementsVersion && version != Replication.CATALOG_CHANGING;
+                    target.statements()
+                            .replaceAll((name, _) ->
+                                    fit ? statements.getOrDefault(name, Prepared.OBSOLETE) : Prepared.OBSOLETE);
+                    statementsVersion = version;
+                });
+    }
+
+    @Override
+    public void claimed(Duration waited) {
+        pool.claimed(waited);
+    }
+
+    @Override
+    public void ended() {
+        retain();
+        pool.ended();
+    }
+}
