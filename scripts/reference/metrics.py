@@ -11,7 +11,7 @@ CALL = re.compile(rf'(\w+(?:\.builder)?)\(\s*"omnisql\.([\w.]+)"(?=((?:{TEXT}|[^
 SUFFIXES = {"gauge": "", "counter": "_total", "histogram": "_seconds", "summary": ""}
 TYPES = {
     **dict.fromkeys(["Gauge.builder", "MultiGauge.builder", "gauge", "flag", "status", "time", "listed"], "gauge"),
-    **dict.fromkeys(["Counter.builder", "counter"], "counter"),
+    **dict.fromkeys(["Counter.builder", "FunctionCounter.builder", "counter"], "counter"),
     **dict.fromkeys(["Timer.builder", "histogram"], "histogram"),
     "DistributionSummary.builder": "summary",
 }
