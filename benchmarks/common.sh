@@ -132,14 +132,17 @@ start_primary_with_standbys() {
   await 60 "the standbys did not connect" has_two_standbys "$1"
 }
 
-# start_pgbouncer PORT SERVER_PORT [HOST ROLE]: in session mode. Does nothing if PgBouncer is not installed.
+# start_pgbouncer PORT SERVER_PORT [HOST ROLE]: in session mode, and for the database pooled in transaction mode with 20 backends. Does nothing if
+# PgBouncer is not installed.
 start_pgbouncer() {
   command -v pgbouncer >/dev/null || return 0
   (umask 077 && echo "\"${4:-postgres}\" \"$PGPASSWORD\"" >"$work/pgbouncer.users")
   cat >"$work/pgbouncer.ini" <<INI
 [databases]
 * = host=${3:-$work} port=$2 user=${4:-postgres} pool_size=100
+pooled = host=${3:-$work} port=$2 user=${4:-postgres} dbname=postgres pool_size=20 pool_mode=transaction
 [pgbouncer]
+max_client_conn = 2100
 listen_addr = 127.0.0.1
 listen_port = $1
 unix_socket_dir =

@@ -66,7 +66,7 @@ def legend() -> str:
     """The names that the arguments accept."""
     scenarios = {name: each.title + (", with slow flushes" if each.has_slow_flushes else "") for name, each in SCENARIOS.items()}
     lists = {"scenarios": scenarios, "systems": SYSTEMS, "rivals": RIVALS}
-    return "\n\n".join("\n".join([f"{title}:", *(f"  {name:16}{text}" for name, text in names.items())]) for title, names in lists.items())
+    return "\n\n".join("\n".join([f"{title}:", *(f"  {name:18}{text}" for name, text in names.items())]) for title, names in lists.items())
 
 
 def parse_options() -> argparse.Namespace:

@@ -314,6 +314,15 @@ components:
         sqlConnections:
           type: integer
           format: int32
+        backends:
+          type: integer
+          format: int32
+          description: "Backends that those clients have, at the primary and at this\
+            \ node's standby."
+        waitingForBackend:
+          type: integer
+          format: int32
+          description: Their requests and logins that wait for a backend.
     Replication:
       type: object
       description: "This node's PostgreSQL and the decided WAL. Positions are LSNs,\

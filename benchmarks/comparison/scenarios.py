@@ -4,7 +4,7 @@ import time
 from argparse import Namespace
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import product
 from pathlib import Path
 
@@ -21,7 +21,7 @@ COLD_SECONDS = 10
 WARM_UP_CONNECTIONS = 16
 # PostgreSQL only has to fill its caches, and a relay in front of warm nodes has little code to compile.
 SHORT_WARM_UP_SHARE = 0.25
-BASELINES = {"baseline", "commit-on", "haproxy", "pgbouncer"}
+BASELINES = {"baseline", "commit-on", "haproxy", "pgbouncer", "pooler"}
 PLAIN = BASELINES | {"single"}
 
 
@@ -36,6 +36,9 @@ class Scenario:
     rival: str = "baseline"
     connections: int | None = None
     reconnects: bool = False
+    protocol: str | None = None
+    turn_seconds_min: float = 0
+    counts_processor_time: bool = False
 
     def pairs(self, options: Namespace) -> list[tuple[str, str]]:
         """Each system that takes part, with each of its rivals."""
@@ -52,6 +55,7 @@ def names_in(pairs: Sequence[tuple[str, str]]) -> list[str]:
 
 COLD = Scenario(f"first {COLD_SECONDS} s of upserts", UPSERTS)
 MIGRATION = Scenario("migration of 1,000 statements")
+UNPREPARED = Scenario("pgbench's standard script, extended protocol", TPCB, rival="pooler", connections=16, protocol="extended")
 # They run in this order.
 SCENARIOS = {
     "cold": COLD,
@@ -64,6 +68,14 @@ SCENARIOS = {
     "reads": Scenario("reads by key at level local", READS, systems=("follower",), rival="pgbouncer"),
     "read-levels": Scenario("reads by key at each level", READS, systems=("follower", "read-leader", "read-linearizable"), rival="pgbouncer"),
     "logins": Scenario("a new connection for each read", READS, rival="pgbouncer", connections=4, reconnects=True),
+    "tpcb-extended": UNPREPARED,
+    "tpcb-simple": replace(UNPREPARED, title="pgbench's standard script, simple protocol", protocol="simple"),
+    "upserts-extended": replace(UNPREPARED, title="one-row upserts, extended protocol", script=UPSERTS),
+    "reads-extended": replace(UNPREPARED, title="reads by key, extended protocol", script=READS),
+    "logins-pooler": replace(UNPREPARED, title="a new connection for each read, extended protocol", script=READS, connections=4, reconnects=True),
+    "tpcb-processor": replace(UNPREPARED, title="pgbench's standard script, per processor second", systems=("gateway",), counts_processor_time=True),
+    "tpcb-400": replace(UNPREPARED, connections=400, turn_seconds_min=1.5),
+    "tpcb-2000": replace(UNPREPARED, connections=2000, turn_seconds_min=4),
     "migration": MIGRATION,
 }
 
@@ -103,7 +115,7 @@ class Runner:
             for name in names:
                 self._create_tables(name, scenario.script)
             for name in names:
-                self._warm_up(name, scenario.script)
+                self._warm_up(name, scenario)
             yield from self._slowly(scenario) if scenario.has_slow_flushes else self._rates(scenario, scenario.title)
 
     def _slowly(self, scenario: Scenario) -> Iterator[Row]:
@@ -119,10 +131,11 @@ class Runner:
         # A paused transaction keeps its locks and old row versions, so no second load may use its server meanwhile.
         groups = [[pair] for pair in pairs] if scenario.script in (TPCB, TRANSACTIONS) else [pairs]
         seconds, run_in_share = turn_of(self._options)
+        seconds = max(seconds, scenario.turn_seconds_min)
         for connections, group in product([scenario.connections] if scenario.connections else self._options.connections, groups):
             names = names_in(group)
             with ExitStack() as resources:
-                loads = [self._load(resources, name, scenario.script, connections, scenario.reconnects) for name in names]
+                loads = [self._load(resources, name, scenario, connections) for name in names]
                 samples = dict(zip(names, alternate(loads, self._options.turns, seconds, run_in_share=run_in_share), strict=True))
             yield from (Row.of(title, connections, system, rival, samples) for system, rival in group)
 
@@ -134,10 +147,10 @@ class Runner:
         ages = f"new {system}", f"warm {system}"
         for age in ages:
             with ExitStack() as resources:
-                load = self._load(resources, system, COLD.script, connections)
+                load = self._load(resources, system, COLD, connections)
                 load.take_turn(COLD_SECONDS, run_in_share=0)
                 samples[age] = load.finish()
-            self._warm_up(system, COLD.script)
+            self._warm_up(system, COLD)
         return Row.of(COLD.title, connections, *ages, samples)
 
     def _migrations(self, names: list[str]) -> dict[str, Sample]:
@@ -171,22 +184,27 @@ class Runner:
         query = "SELECT pg_logical_emit_message(true, '', '')" if name in BASELINES else "/* omnisql: read_level=linearizable timeout=10min */ SELECT"
         follower.psql("-c", query)
 
-    def _warm_up(self, name: str, script: str) -> None:
-        key = ("baseline" if name in BASELINES else name, script)
+    def _warm_up(self, name: str, scenario: Scenario) -> None:
+        key = ("baseline" if name in BASELINES else name, scenario.script)
         if key not in self._warm:
             self._warm.add(key)
-            is_short = name in PLAIN or (name == "relay" and ("leader", script) in self._warm)
+            is_short = name in PLAIN or (name == "relay" and ("leader", scenario.script) in self._warm)
             with ExitStack() as resources:
-                load = self._load(resources, name, script, WARM_UP_CONNECTIONS)
+                load = self._load(resources, name, replace(scenario, reconnects=False), WARM_UP_CONNECTIONS)
                 load.run(self._options.warm_up * (SHORT_WARM_UP_SHARE if is_short else 1))
                 load.stop()
 
-    def _load(self, resources: ExitStack, name: str, script: str, connections: int, reconnects: bool = False) -> Load:
+    def _load(self, resources: ExitStack, name: str, scenario: Scenario, connections: int) -> Load:
         endpoint = self._endpoint(name)
-        if script == READS and name not in PLAIN and not name.startswith("read-") and not reconnects:
+        if scenario.script == READS and name not in PLAIN and not name.startswith("read-") and not scenario.reconnects and not scenario.protocol:
             endpoint = endpoint.with_environment(PGOPTIONS="-c omnisql.read_level=local")
-        arguments = ["--no-vacuum", f"--protocol={self._options.protocol}", f"--client={connections}", "--jobs=2", script, endpoint.url]
-        return Load(resources, ["--connect", *arguments] if reconnects else arguments, endpoint.environment)
+        protocol = scenario.protocol or self._options.protocol
+        arguments = ["--no-vacuum", f"--protocol={protocol}", f"--client={connections}", "--jobs=2", scenario.script, endpoint.url]
+        charged = self._servers_of(name).primary_processes(name.removeprefix(OTHER)) if scenario.counts_processor_time else ()
+        return Load(resources, ["--connect", *arguments] if scenario.reconnects else arguments, endpoint.environment, charged)
+
+    def _servers_of(self, name: str) -> Servers:
+        return self._servers[-1 if name.startswith(OTHER) else 0]
 
     def _endpoint(self, name: str) -> Endpoint:
-        return self._servers[-1 if name.startswith(OTHER) else 0].endpoint(name.removeprefix(OTHER))
+        return self._servers_of(name).endpoint(name.removeprefix(OTHER))

@@ -22,6 +22,7 @@ RIVALS = {
     "commit-on": "the baseline with synchronous_commit = on",
     "haproxy": "the baseline behind HAProxy",
     "pgbouncer": "the baseline behind PgBouncer in session mode",
+    "pooler": "the baseline behind PgBouncer in transaction mode, with 20 backends",
     "single": "one PostgreSQL without standbys",
     "follower": "a follower of the same cluster",
     "other-leader": "the leader of a second cluster, see --other-checkout and --other-setting",
@@ -86,6 +87,10 @@ class Servers:
         server = "leader" if name in SYSTEMS else "single" if name == "single" else "baseline"
         endpoint = Endpoint(self._facts[server], self._facts[name], environment)
         return endpoint.with_environment(PGAPPNAME=password) if name == "relay" else endpoint
+
+    def primary_processes(self, name: str) -> list[int]:
+        """The first processes of the primary behind one of SYSTEMS or behind the baseline, and of its node."""
+        return [int(process) for process in self._facts["leader-processes" if name in SYSTEMS else "baseline-processes"].split()]
 
     def delay_flushes(self, micros: int) -> None:
         """Makes each flush of these servers take longer from now on. Needs the part slow-flushes."""

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs a cluster and further parts for compare.py. Prints lines of name and value, and an empty line when all is ready. When its input ends, it
 # prints the largest peak memory of a node in MiB, and stops everything. Fails if the leader has changed.
-# Usage: servers.sh CHECKOUT PORT_OFFSET [slow-flushes|baseline|single|pgbouncer|haproxy|relay|gateway]...
+# Usage: servers.sh CHECKOUT PORT_OFFSET [slow-flushes|baseline|single|pgbouncer|pooler|haproxy|relay|gateway]...
 set -euo pipefail
 
 port_offset=$2
@@ -53,6 +53,7 @@ start_relay() {
   proxies+=($!)
 }
 
+! wants pooler || parts+="pgbouncer "
 for program in pgbouncer haproxy; do
   ! wants $program || command -v $program >/dev/null || fail "$program is needed (Debian: apt-get install $program)"
 done
@@ -62,15 +63,18 @@ root=$1
 start_cluster </dev/null
 leader=$(node_of_role leader)
 announce leader "$(address "$leader")"
+echo "leader-processes $(find "$work/cluster/node-$leader" \( -name node.pid -o -name postmaster.pid \) -exec head -qn 1 {} + | xargs)"
 announce follower "$(address $((leader % 3 + 1)))"
 ! wants gateway || announce gateway "$(address gateway)"
 if wants baseline; then
   start_primary_with_standbys "$port" >&2
   announce baseline "$(plain_address "$port")"
+  echo "baseline-processes $(head -n 1 "$work/postgres-primary/postmaster.pid")"
 fi
 if wants pgbouncer; then
   start_pgbouncer $((port + 3)) "$port" >&2
   announce pgbouncer "$(plain_address $((port + 3)))"
+  announce pooler "$(plain_address $((port + 3)) | sed 's/postgres$/pooled/')"
 fi
 if wants single; then
   start_single $((port + 4)) >&2

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import TypeVar
 
 from .figures import Failure, Sample
+from .processor import processor_seconds
 
 T = TypeVar("T")
 
@@ -24,9 +25,11 @@ POLL_SECONDS = 0.01
 class Load:
     """A pgbench that runs only during its turns. It ends with the resources, if not before."""
 
-    def __init__(self, resources: ExitStack, arguments: Sequence[str], environment: Mapping[str, str] | None = None) -> None:
+    def __init__(self, resources: ExitStack, arguments: Sequence[str], environment: Mapping[str, str] | None = None, charged: Sequence[int] = ()) -> None:
+        """With `charged`, a rate is per second of the processor time of these processes and their children, and a turn has no run-in."""
+        self._charged = charged
         self._folder = Path(resources.enter_context(tempfile.TemporaryDirectory()))
-        self._turns: list[tuple[float, float, float]] = []
+        self._turns: list[tuple[float, float, float, float]] = []
         command = ["pgbench", f"--time={LIFE_SECONDS_MAX}", "--log", f"--log-prefix={self._folder}/log", *arguments]
         self._process = resources.enter_context(subprocess.Popen(command, stdout=subprocess.DEVNULL, env=environment))
         resources.callback(self._process.kill)
@@ -49,9 +52,12 @@ class Load:
 
     def take_turn(self, seconds: float, run_in_share: float = RUN_IN_SHARE) -> None:
         """Runs, and measures after the run-in."""
+        run_in = 0 if self._charged else run_in_share * seconds
+        before = processor_seconds(self._charged) if self._charged else 0
         resumed = time.time()
         self.run(seconds)
-        self._turns.append((resumed, resumed + run_in_share * seconds, resumed + seconds))
+        spent = processor_seconds(self._charged) - before if self._charged else seconds - run_in
+        self._turns.append((resumed, resumed + run_in, resumed + seconds, spent))
 
     def stop(self) -> None:
         """Lets the open transactions end. Raises Failure if a client has had an error."""
@@ -66,9 +72,9 @@ class Load:
         rows = (line.split() for log in self._folder.iterdir() for line in log.read_text().splitlines())
         ended = sorted((int(row[4]) + int(row[5]) / 1e6, int(row[2]) / 1e6) for row in rows)
         sample = Sample([], [])
-        for resumed, start, end in self._turns:
+        for resumed, start, end, spent in self._turns:
             counted = ended[bisect(ended, (start, 0)) : bisect(ended, (end, 0))]
-            sample.rates.append(len(counted) / (end - start))
+            sample.rates.append(len(counted) / spent)
             sample.millis.extend(1000 * seconds for at, seconds in counted if at - seconds >= resumed)
         if not sample.millis:
             raise Failure("no transaction fitted into a turn; choose longer turns")

@@ -65,6 +65,8 @@ export interface Report {
   readonly lagBytes: number;
   readonly sqlConnections: number;
   /** Earlier releases report none. */
+  readonly backends?: number;
+  readonly waitingForBackend?: number;
   readonly pinnedSessions?: number;
   /** The gateways that are connected to the node, and their SQL clients. Earlier releases report none. */
   readonly gateways?: number;

@@ -64,6 +64,8 @@ function NodeRow({ node, cluster }: { node: ClusterNode; cluster: Cluster }) {
       <td>{lagOf(node)}</td>
       <td>
         {current ? formatCount(current.sqlConnections) : "–"}
+        {current?.backends ? <span class="muted"> · {formatCount(current.backends)} {current.backends === 1 ? "backend" : "backends"}</span> : null}
+        {current?.waitingForBackend ? <span class="muted"> · {formatCount(current.waitingForBackend)} waiting</span> : null}
         {current?.pinnedSessions ? <span class="muted"> · {formatCount(current.pinnedSessions)} pinned</span> : null}
       </td>
       <td>{current ? formatDuration(current.uptimeSeconds * 1000) : "–"}</td>

@@ -131,6 +131,18 @@ public record ClusterReport(
         return leader == null ? "no leader is known" : "member " + leader + " leads";
     }
 
+    /** One sentence for each node whose clients have fewer backends than sessions. */
+    private List<String> sharing() {
+        return nodes.stream()
+                .filter(node -> node.sessions() != null
+                        && node.backends() != null
+                        && node.backends() < node.sessions()
+                        && node.backends() > 0)
+                .map(node -> "%s has %d backends for %d sessions; %d wait for one"
+                        .formatted(node.name(), node.backends(), node.sessions(), node.waitingForBackend()))
+                .toList();
+    }
+
     /** The table for people, with the problems and warnings below it. */
     public String text(String description) {
         var table = new Table(
@@ -148,8 +160,9 @@ public record ClusterReport(
                     node.sessions(),
                     node.version());
         }
-        List<String> notes =
-                Stream.concat(problems().stream(), warnings().stream()).toList();
+        List<String> notes = Stream.of(problems(), warnings(), sharing())
+                .flatMap(List::stream)
+                .toList();
         return "Status of %s: %s\nCluster uid %s, members %s%s\n\n%s%s%s"
                 .formatted(
                         description,

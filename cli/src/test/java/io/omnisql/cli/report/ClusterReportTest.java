@@ -28,6 +28,8 @@ class ClusterReportTest {
                 1L,
                 0L,
                 0L,
+                0L,
+                0L,
                 "1",
                 null,
                 readiness.warnings(),

@@ -169,7 +169,13 @@ record NodeStatus(
             @Schema(description = "Always 0.") long slowSeconds,
 
             boolean sqlPortOpen,
-            int sqlConnections) {}
+            int sqlConnections,
+
+            @Schema(description = "Backends that those clients have, at the primary and at this node's standby.")
+            int backends,
+
+            @Schema(description = "Their requests and logins that wait for a backend.")
+            int waitingForBackend) {}
 
     /** The log on this node's disk. */
     @Schema(name = "Log")

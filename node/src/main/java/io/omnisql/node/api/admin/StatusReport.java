@@ -127,7 +127,9 @@ final class StatusReport {
                 null,
                 0,
                 facts.sqlServer().isOpen(),
-                facts.sqlServer().sessions());
+                facts.sqlServer().sessions(),
+                facts.sqlServer().backends().backends(),
+                facts.sqlServer().backends().waiting());
     }
 
     private static WaitingStatus waiting(NodeFacts facts) {

@@ -38,6 +38,8 @@ record NodeReport(
         long lagEntries,
         long lagBytes,
         int sqlConnections,
+        int backends,
+        int waitingForBackend,
         int pinnedSessions,
         int gateways,
         int gatewayClients,

@@ -85,6 +85,8 @@ record OwnNode(
                         replicator.report().decidedPosition()
                                 - replicator.report().appliedPosition()),
                 facts.sqlServer().sessions(),
+                facts.sqlServer().backends().backends(),
+                facts.sqlServer().backends().waiting(),
                 pinnedSessions(),
                 facts.gateways().count(),
                 facts.gateways().clients(),
