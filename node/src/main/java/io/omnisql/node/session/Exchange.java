@@ -6,6 +6,7 @@ import io.omnisql.node.session.routing.Effects;
 import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.routing.RequestReader;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
@@ -53,6 +54,7 @@ final class Exchange {
     private int earlyCopyEnds;
 
     private boolean awaitsCopyIn;
+    private @Nullable Buffer lastBind;
     private @Nullable Buffer error;
     private char status;
 
@@ -206,8 +208,13 @@ final class Exchange {
         Message asked = expected.peek();
         char askedType = asked == null ? 0 : asked.type();
         switch (frame.type()) {
-            case '1', '2', '3' -> defined(expected.remove());
-            case 'T', 'n' -> removeIf(askedType == 'D');
+            case '1', '3' -> defined(expected.remove());
+            case '2' -> lastBind = expected.remove().bytes();
+            case 't' -> described(asked, frame);
+            case 'T', 'n' -> {
+                described(asked, frame);
+                removeIf(askedType == 'D');
+            }
             case 'I', 's' -> {
                 hasCompletion = true;
                 removeIf(askedType == 'E');
@@ -225,6 +232,24 @@ final class Exchange {
     private void defined(Message message) {
         if (message.name() != null) {
             state.prepared(target, message.name(), message.prepared());
+        }
+    }
+
+    /** A driver may keep the types of a statement. It describes a portal right after its Bind. */
+    private void described(@Nullable Message asked, Frames description) {
+        if (asked == null || asked.type() != 'D' || !description.isLast()) {
+            return;
+        }
+        String name = Messages.text(asked.bytes(), Frames.HEADER_BYTES + 1);
+        if (asked.bytes().getByte(Frames.HEADER_BYTES) == 'P') {
+            if (lastBind == null
+                    || !Messages.text(lastBind, Frames.HEADER_BYTES).equals(name)) {
+                return;
+            }
+            name = Messages.text(lastBind, Frames.HEADER_BYTES + name.length() + 1);
+        }
+        if (state.statements().all().get(RequestReader.truncated(name)) instanceof Prepared statement) {
+            statement.described(description.bytes());
         }
     }
 

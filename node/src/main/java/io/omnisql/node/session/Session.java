@@ -251,7 +251,7 @@ final class Session implements Link.Listener, Target.Owner {
         }
         state.start(first);
         output.keepalives().start(first.settings());
-        CancelKey key = shared.registry().issueKey(this, first.target().processId());
+        CancelKey key = shared.registry().issueKey(this, borrower.announcedProcessId(first.target()));
         output.add(BackendMessage.AUTHENTICATION_OK);
         for (Buffer message : SessionState.reports(first)) {
             if (message.getByte(0) == 'S') {

@@ -56,7 +56,8 @@ record ThinRequest(
         if (target == null
                 || (block == null && !(target.server().isCurrent() && state.isSettledAt(target)))
                 || !state.isHarmlessAt(target, request.statement())
-                || (commits && !state.commitsPlainlyAt(target))) {
+                || (block == null && !state.knowsCodeAhead(target))
+                || (commits && state.commitsWithoutWaiting())) {
             return null;
         }
         WatchedWrite watch = commits && target.server() instanceof Server.OfTerm primary

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.node.session.ClientMessage.Describe;
 import io.omnisql.node.session.ClientMessage.Parse;
+import io.omnisql.node.session.ClientMessage.Target;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
@@ -15,7 +17,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -68,7 +72,15 @@ class SharedBackendsTest {
                 "CREATE FUNCTION folded_tenant() RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT current_setting('app.tenant')$$",
                 "CREATE FUNCTION planned_tenant() RETURNS text LANGUAGE plpgsql AS $$BEGIN RETURN (SELECT folded_tenant() FROM pg_am LIMIT 1); END$$",
                 "CREATE FUNCTION hidden(text) RETURNS void LANGUAGE plpgsql AS $$BEGIN EXECUTE $1; END$$",
+                "CREATE FUNCTION add_row() RETURNS void LANGUAGE sql AS 'INSERT INTO t DEFAULT VALUES'",
+                "CREATE FUNCTION own_process() RETURNS int LANGUAGE sql AS 'SELECT pg_backend_pid()'",
+                "CREATE FUNCTION planned_time() RETURNS timestamptz LANGUAGE plpgsql AS $$BEGIN RETURN 'now'::timestamptz; END$$",
+                "CREATE SCHEMA whole CREATE TABLE price (p int)",
+                "CREATE SCHEMA exact CREATE TABLE price (p numeric)",
+                "CREATE TABLE price (p int)",
+                "CREATE FUNCTION typed() RETURNS text LANGUAGE plpgsql AS 'DECLARE x price.p%TYPE := 1.5; BEGIN RETURN x; END'",
                 "RESET ROLE",
+                "CREATE FUNCTION quiet() RETURNS text SECURITY DEFINER RETURN set_config('log_min_duration_statement', '1h', false)",
                 "CREATE FUNCTION with_tenant() RETURNS int SET app.tenant = 'a' LANGUAGE sql AS 'SELECT 1'",
                 "GRANT SET ON PARAMETER app.tenant TO " + ROLE);
     }
@@ -152,6 +164,7 @@ class SharedBackendsTest {
             SELECT set_config('app.' || 'tenant', 'a', true)   ~ SHOW app.tenant
             SELECT local_tenant()                              ~ SHOW app.tenant
             SELECT with_tenant()                               ~ SHOW app.tenant
+            BEGIN; SET LOCAL search_path = exact; SELECT public.typed(); COMMIT ~ SELECT typed()
             SELECT 1 INTO TEMP x; DROP TABLE x                 ~ SELECT pg_my_temp_schema()
             """)
     void nothingPassesToTheNextClient(String change, String probe) throws IOException {
@@ -207,6 +220,106 @@ class SharedBackendsTest {
     }
 
     @Test
+    void plansOfFunctionsDoNotKeepAnotherClientsLocalSettings() throws IOException {
+        List<WireClient> all = List.of(open(LEADER), open(LEADER));
+
+        for (int i = 0; i < 6; i++) {
+            String transaction = "BEGIN; SET LOCAL app.tenant = '" + i % 2 + "'; SELECT planned_tenant(); COMMIT";
+            assertThat(all.get(i % 2).query(transaction)).contains("D[" + i % 2 + "]");
+        }
+    }
+
+    @Test
+    void functionIsNotCompiledForAnotherClientsSearchPath() throws IOException {
+        WireClient whole = open(LEADER);
+        WireClient exact = open(LEADER);
+        whole.run("SET search_path = whole");
+        exact.run("SET search_path = exact");
+
+        assertThat(whole.value("SELECT public.typed()")).isEqualTo("2");
+        assertThat(exact.value("SELECT public.typed()")).isEqualTo("1.5");
+    }
+
+    @Test
+    void functionIsNotCompiledForTheTypesBeforeTheLogin() throws Exception {
+        cluster.close();
+        cluster = ScriptedCluster.withBackends(postgres, 2);
+        List<WireClient> early = List.of(open(LEADER), open(LEADER), open(LEADER), open(LEADER));
+        early.forEach(client -> client.run("SELECT typed()"));
+        change("ALTER TABLE price ALTER p TYPE numeric");
+        try {
+            List<WireClient> late = List.of(open(LEADER), open(LEADER), open(LEADER));
+
+            assertThat(late).allMatch(client -> client.value("SELECT typed()").equals("1.5"));
+        } finally {
+            change("ALTER TABLE price ALTER p TYPE int");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void statementWhoseTypesHaveChangedFails(boolean describesPortal) throws Exception {
+        change("DROP TABLE IF EXISTS typed", "CREATE TABLE typed AS SELECT 1 AS n", "GRANT SELECT ON typed TO PUBLIC");
+        WireClient other = open(LEADER);
+        WireClient client = open(LEADER);
+        var describe = describesPortal ? new Describe(Target.PORTAL, "") : new Describe(Target.STATEMENT, "mine");
+        client.exchange(new Parse("mine", "TABLE typed", List.of()), bind("mine"), describe, EXECUTE, SYNC);
+        other.run("SELECT 1");
+        assertThat(client.exchange(bind("mine"), EXECUTE, SYNC)).contains("D[1]");
+        other.run("SELECT 1");
+
+        change("ALTER TABLE typed ALTER n TYPE float4");
+
+        assertThat(client.exchange(bind("mine"), EXECUTE, SYNC)).startsWith("E[26000");
+    }
+
+    @Test
+    void localSeedDoesNotReachTheNextClient() throws IOException {
+        WireClient other = open(LEADER);
+        WireClient seeder = open(LEADER);
+        seeder.run("BEGIN; SET LOCAL seed = 0.5; COMMIT");
+        String first = other.value("SELECT random()");
+        seeder.run("BEGIN; SET LOCAL seed = 0.5; COMMIT");
+
+        assertThat(other.value("SELECT random()")).isNotEqualTo(first);
+    }
+
+    @Test
+    void resetDoesNotWaitForASerializableSnapshot() throws Exception {
+        WireClient other = open(LEADER);
+        open(LEADER)
+                .run("SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL SERIALIZABLE, READ ONLY, DEFERRABLE");
+
+        try (Connection writer = postgres.connect()) {
+            TestCluster.execute(writer, "BEGIN ISOLATION LEVEL SERIALIZABLE", "INSERT INTO t DEFAULT VALUES");
+            assertThat(other.value("SELECT 1")).isEqualTo("1");
+            assertThat(cluster.server(LEADER).backends().reused()).isOne();
+        }
+    }
+
+    @Test
+    void loginWaitsForABackendAlsoIfPostgresItselfIsFull() throws Exception {
+        cluster.close();
+        cluster = ScriptedCluster.withBackends(postgres, 10);
+        WireClient idle = open(LEADER);
+        List<Connection> others = new ArrayList<>();
+        try {
+            assertThatThrownBy(() -> {
+                        while (others.size() < 1_000) {
+                            others.add(postgres.connect());
+                        }
+                    })
+                    .hasFieldOrPropertyWithValue("SQLState", "53300");
+
+            assertThat(open(LEADER).value("SELECT 1")).isEqualTo(idle.value("SELECT 1"));
+        } finally {
+            for (Connection other : others) {
+                other.close();
+            }
+        }
+    }
+
+    @Test
     void equalStatementsStayPreparedUntilACatalogChanges() throws Exception {
         change("CREATE TABLE wide AS SELECT 1 AS a", "GRANT SELECT ON wide TO PUBLIC");
         var parse = new Parse("same", "TABLE wide", List.of());
@@ -243,7 +356,7 @@ class SharedBackendsTest {
     @Test
     void loginTakesABackendOverOnlyWhileNoCatalogHasChanged() throws Exception {
         // A login that PostgreSQL has checked counts only for a second.
-        until(() -> open(LEADER).key().processId() == open(LEADER).key().processId());
+        until(() -> open(LEADER).value(PROCESS).equals(open(LEADER).value(PROCESS)));
 
         change("ALTER ROLE " + ROLE + " NOLOGIN");
 
@@ -255,12 +368,14 @@ class SharedBackendsTest {
         cluster.close();
         cluster = ScriptedCluster.withBackends(postgres, 10);
 
+        Set<String> times = new HashSet<>();
         until(() -> {
             try (WireClient client = cluster.open(LEADER)) {
+                assertThat(times.add(client.value("SELECT planned_time()"))).isTrue();
                 assertThat(client.value("SHOW work_mem")).isEqualTo("4MB");
-                client.run("SET work_mem = '9MB'");
+                client.run(times.size() % 2 == 0 ? "SET work_mem = '9MB'" : "SELECT 1");
             }
-            return cluster.server(LEADER).backends().reused() >= 5;
+            return cluster.server(LEADER).backends().reused() >= 6;
         });
 
         until(() -> backendsOfClients() == 0);
@@ -279,7 +394,9 @@ class SharedBackendsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"BEGIN", "LISTEN news", "CREATE TEMP TABLE x ()", "SELECT pg_advisory_lock(1)"})
+    @ValueSource(
+            strings = {"BEGIN", "LISTEN news", "CREATE TEMP TABLE x ()", "SELECT pg_advisory_lock(1)", "SELECT quiet()"
+            })
     void requestEndsInTimeWhileAnotherSessionMustKeepTheBackend(String hold) throws IOException {
         WireClient waiter = open(LEADER, "omnisql.timeout=300ms");
         WireClient holder = open(FOLLOWER);
@@ -357,23 +474,36 @@ class SharedBackendsTest {
         assertThat(former.value("SELECT 1")).isEqualTo("1");
     }
 
-    @Test
-    void processIdThatAClientHasAskedForNeverBelongsToAnother() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT pg_backend_pid()", "SELECT own_process()"})
+    void processIdThatAClientHasAskedForNeverBelongsToAnother(String question) throws IOException {
         WireClient other = open(LEADER);
-        String process = open(LEADER).value("SELECT pg_backend_pid()");
+        String process = open(LEADER).value(question);
 
         assertThat(other.value(PROCESS)).isNotEqualTo(process);
     }
 
     @Test
-    void clientCanAskForTheIdOfItsInsertWhileOthersWait() throws IOException {
+    void processIdOfALoginNeverBelongsToAnotherClient() throws IOException {
+        List<WireClient> all = List.of(open(LEADER), open(LEADER), open(LEADER));
+
+        List<String> announced = all.stream()
+                .map(client -> String.valueOf(client.key().processId()))
+                .toList();
+
+        assertThat(all).noneMatch(client -> announced.contains(client.value(PROCESS)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"INSERT INTO t DEFAULT VALUES", "SELECT add_row()"})
+    void clientCanAskForTheIdOfItsInsertWhileOthersWait(String insert) throws IOException {
         WireClient other = open(LEADER);
         WireClient writer = open(LEADER);
         writer.run("BEGIN");
         other.start("SELECT 1");
         awaitWaiting(LEADER, 1);
 
-        writer.run("INSERT INTO t DEFAULT VALUES", "COMMIT");
+        writer.run(insert, "COMMIT");
 
         assertThat(writer.value("SELECT lastval() = (SELECT max(id) FROM t)")).isEqualTo("t");
         assertThat(other.answer()).contains("D[1]");

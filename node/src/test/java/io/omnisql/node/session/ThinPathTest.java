@@ -285,6 +285,20 @@ class ThinPathTest {
     }
 
     @Test
+    void codeThatAnotherSessionHasJustDefinedMakesTheAnswerWait() throws Exception {
+        TestCluster.execute(direct, "CREATE SEQUENCE IF NOT EXISTS s");
+        try (WireClient client = open(FOLLOWER, "leader")) {
+            TestCluster.execute(direct, "CREATE OR REPLACE VIEW v AS SELECT nextval('s')::int AS n");
+            cluster.catalogVersion.incrementAndGet();
+            int barriers = cluster.barriers.get();
+
+            client.run("TABLE v");
+
+            assertThat(cluster.barriers).hasValueGreaterThan(barriers);
+        }
+    }
+
+    @Test
     void queryEndsWithItsClient() throws Exception {
         try (WireClient client = open(FOLLOWER, "local")) {
             startBlocked(client);

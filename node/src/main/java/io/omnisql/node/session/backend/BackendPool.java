@@ -52,9 +52,7 @@ final class BackendPool {
     /** Serves the request, now or later. */
     void want(BackendRequest request) {
         long now = System.nanoTime();
-        Long refused = refusedRoles.get(request.role());
-        if (machine.isFull(now) && (refused == null || now - refused > ROLE_INTERVAL.toNanos())) {
-            noteRefusal(request.role(), now);
+        if (machine.isFull(now) && mayTry(request.role())) {
             tryNow(request);
         } else {
             machine.want(request, request.kind(), request.sinceNanos());
@@ -62,8 +60,15 @@ final class BackendPool {
         }
     }
 
+    /** Whether the server may have a place for this role. */
+    boolean mayTry(String role) {
+        Long refused = refusedRoles.get(role);
+        return !isFull() || refused == null || System.nanoTime() - refused > ROLE_INTERVAL.toNanos();
+    }
+
     /** Starts a backend out of turn, if the server has a place. */
     void tryNow(BackendRequest request) {
+        noteRefusal(request.role(), System.nanoTime());
         request.start(new Ticket(id, Ticket.Mode.TRY, Duration.ZERO));
     }
 

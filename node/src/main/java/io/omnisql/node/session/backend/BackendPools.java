@@ -5,6 +5,7 @@ import io.vertx.core.Context;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -12,6 +13,9 @@ import java.util.concurrent.atomic.LongAdder;
 public final class BackendPools {
     /** A new node assumes for this many transactions that its clients call currval or lastval. */
     private static final int TRIAL_TRANSACTIONS = 100;
+
+    /** Linux has no more. */
+    private static final int PROCESS_IDS = 1 << 22;
 
     /**
      * The figures of all pools.
@@ -54,6 +58,11 @@ public final class BackendPools {
                 reused.sum(),
                 timedOut.sum(),
                 Duration.ofNanos(waitedNanos.sum()));
+    }
+
+    /** A number that is no process id, and that rarely recurs. */
+    int nextUnusedId() {
+        return PROCESS_IDS + ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE - PROCESS_IDS);
     }
 
     /** A client has called currval or lastval. */

@@ -81,6 +81,7 @@ final class BackendRequest {
     }
 
     void start(Ticket ticket) {
+        long startNanos = System.nanoTime();
         Target target = targets.create(pool.server());
         candidate = target;
         var _ = purpose.start(target, ticket).onComplete(opened -> {
@@ -89,7 +90,7 @@ final class BackendRequest {
             }
             candidate = null;
             Control.Admitted admitted = opened.succeeded() ? target.admitted() : null;
-            Lease lease = admitted == null ? null : new Lease(pool, target, admitted);
+            Lease lease = admitted == null ? null : new Lease(pool, target, admitted, startNanos);
             if (target.foundNoPlace()) {
                 pool.refused(this);
                 waitAgain();
@@ -119,10 +120,19 @@ final class BackendRequest {
                 succeed(opened.result(), lease, false);
             } else {
                 mayAdopt = false;
-                waitAgain(); // First, so that the place of the backend is not given to a later request.
-                target.close(true);
+                replace(target);
             }
         });
+    }
+
+    private void replace(Target unsuitable) {
+        if (isLate) {
+            unsuitable.close(true);
+            pool.tryNow(this);
+        } else {
+            pool.want(this); // First, so that the place of the backend is not given to a later request.
+            unsuitable.close(true);
+        }
     }
 
     private void waitAgain() {
@@ -133,13 +143,13 @@ final class BackendRequest {
         }
     }
 
-    /** A request that has only waited for other starts makes an attempt of its own. */
+    /** A request that has only waited for other starts, or may have a reserved place, makes an attempt of its own. */
     private void timedOut() {
         isLate = true;
         if (!pool.withdraw(this)) {
             return;
         }
-        if (pool.isFull()) {
+        if (!pool.mayTry(role())) {
             giveUp();
         } else {
             pool.tryNow(this);

@@ -1,5 +1,6 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.pool.Ticket;
 import io.omnisql.node.session.pool.Tie;
 import io.omnisql.node.session.routing.Site;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Gets the backends of one session from the pools, and offers them to other sessions while it does not need them. Event loop only. */
 public final class Borrower {
     private static final Site[] SITES = Site.values();
-    private static final int CUSTOM_NAMES_MAX = 256;
+    private static final int MARKS_MAX = 256;
 
     /** A client that calls currval or lastval does so within this time after its write. */
     private static final Duration SEQUENCE_READ_MAX = Duration.ofSeconds(1);
@@ -33,10 +34,10 @@ public final class Borrower {
     /** That of the backend which the session has got last; null if it could not be shared. */
     private @Nullable SessionKind kind;
 
-    /** The custom settings that a single backend of this session might have defined by now. */
-    private Set<String> customNames = Set.of();
+    /** The {@link Traces#marks} that a single backend of this session might have by now. */
+    private Set<String> marks = Set.of();
 
-    private Map<String, String> knownSettings = Map.of();
+    private Lease.@Nullable Age loginAge;
     private @Nullable LastLogin login;
 
     /**
@@ -97,6 +98,14 @@ public final class Borrower {
                         .map(answer -> new Targets.Opened(opened.target(), opened.greeting(), answer));
     }
 
+    /** The process id for the client of this first target. Without a free backend it is one that no process has. */
+    public int announcedProcessId(Target first) {
+        Lease lease = leases.get(first.site());
+        return lease == null || lease.isAnnounced()
+                ? first.processId()
+                : Objects.requireNonNull(pools).nextUnusedId();
+    }
+
     /** Whether {@link #stopWaiting} can end the last {@link #open}. */
     public boolean isWaiting() {
         return request != null && !request.isOver();
@@ -154,21 +163,11 @@ public final class Borrower {
 
     private void updateKind(Lease lease) {
         Traces traces = lease.target().traces();
-        addNames(traces.customNames());
-        boolean isPrivate = traces.isPrivate() || !state.isPinning() || customNames.size() > CUSTOM_NAMES_MAX;
-        lease.setKind(!isPrivate && lease.kind() instanceof SessionKind known ? known.with(customNames) : null);
-    }
-
-    @SuppressWarnings("ReferenceEquality") // The map is replaced when a setting changes.
-    private void addNames(Set<String> names) {
-        if (customNames.size() <= CUSTOM_NAMES_MAX
-                && (knownSettings != state.changedSettings() || !customNames.containsAll(names))) {
-            knownSettings = state.changedSettings();
-            customNames = Stream.of(customNames, names, knownSettings.keySet())
-                    .flatMap(Set::stream)
-                    .filter(Traces::isCustom)
-                    .collect(Collectors.toUnmodifiableSet());
+        if (marks.size() <= MARKS_MAX && !marks.containsAll(traces.marks())) {
+            marks = Stream.concat(marks.stream(), traces.marks().stream()).collect(Collectors.toUnmodifiableSet());
         }
+        boolean isPrivate = traces.isPrivate() || !state.isPinning() || marks.size() > MARKS_MAX;
+        lease.setKind(!isPrivate && lease.kind() instanceof SessionKind known ? known.with(marks) : null);
     }
 
     private Tie tieTo(Lease lease) {
@@ -213,6 +212,7 @@ public final class Borrower {
             lease.setKind(new SessionKind(targets.parameters(), Origin.of(opened.greeting()), defaults, Set.of()));
         }
         kind = lease.kind();
+        loginAge = isLogin ? lease.age() : loginAge;
         leases.put(opened.target().site(), lease);
         lease.grant(this, isLogin);
     }
@@ -242,9 +242,14 @@ public final class Borrower {
         @Override
         public Future<Targets.Opened> adopt(Lease lease) {
             Target target = lease.target();
-            return lease.reset(Map.of(), Map.of(), limit).map(_ -> {
-                LastLogin.Checked checked = last.checked();
-                if (checked == null || !checked.kind().equals(lease.kind()) || !checked.holdsAt(target)) {
+            LastLogin.Checked checked = last.checked();
+            if (checked == null
+                    || !checked.kind().equals(lease.kind())
+                    || checked.catalogVersion() != lease.admitted().catalogVersion()) {
+                return Future.failedFuture(new UnsuitableBackend());
+            }
+            return lease.resetForLogin(limit).map(_ -> {
+                if (!checked.holdsAt(target)) {
                     last.set(null);
                     throw new UnsuitableBackend();
                 }
@@ -258,7 +263,10 @@ public final class Borrower {
             if (isNew && lease != null && lease.kind() instanceof SessionKind found) {
                 long version = lease.admitted().catalogVersion();
                 Map<String, String> reports = Map.copyOf(opened.target().reports());
-                last.set(new LastLogin.Checked(found, version, reports, opened.greeting(), opened.settings()));
+                last.set(
+                        version == Replication.CATALOG_CHANGING
+                                ? null
+                                : new LastLogin.Checked(found, version, reports, opened.greeting(), opened.settings()));
             }
         }
     }
@@ -273,8 +281,7 @@ public final class Borrower {
 
         @Override
         public @Nullable SessionKind kind() {
-            addNames(Set.of());
-            return kind == null ? null : kind.with(customNames);
+            return kind == null ? null : kind.with(marks);
         }
 
         @Override
@@ -285,11 +292,15 @@ public final class Borrower {
         @Override
         public Future<Targets.Opened> adopt(Lease lease) {
             Target target = lease.target();
+            if (loginAge != null && lease.age().mayLackChangesOf(loginAge)) {
+                return Future.failedFuture(new UnsuitableBackend());
+            }
             return lease.reset(state.changedSettings(), state.statements().all(), limit)
                     .map(_ -> {
                         if (!state.hasReported(target.reports())) {
                             throw new UnsuitableBackend();
                         }
+                        targets.noteVersion(target);
                         return new Targets.Opened(target, Answer.NONE, Answer.NONE);
                     });
         }

@@ -1,6 +1,5 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.replication.Replication;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +18,7 @@ final class LastLogin {
     record Checked(
             SessionKind kind, long catalogVersion, Map<String, String> reports, Answer greeting, Answer settings) {
         boolean holdsAt(Target target) {
-            return catalogVersion != Replication.CATALOG_CHANGING
-                    && catalogVersion == target.catalogVersion()
-                    && reports.equals(target.reports());
+            return catalogVersion == target.catalogVersion() && reports.equals(target.reports());
         }
     }
 

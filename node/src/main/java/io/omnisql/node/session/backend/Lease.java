@@ -11,7 +11,19 @@ import org.jspecify.annotations.Nullable;
 
 /** A backend of a {@link BackendPool}, and the session that has it now. Event loop only. */
 final class Lease implements Target.Observer {
+    /** When a backend has started. */
+    record Age(Server server, long catalogVersion, long nanos) {
+        /** Whether it may have compiled a function before a change of a type that a backend of the other age has always seen. */
+        boolean mayLackChangesOf(Age other) {
+            boolean hasSameCatalog = server.equals(other.server)
+                    && catalogVersion == other.catalogVersion
+                    && catalogVersion != Replication.CATALOG_CHANGING;
+            return !hasSameCatalog && nanos - other.nanos < 0;
+        }
+    }
+
     private final BackendPool pool;
+    private final long startNanos;
     private final Target target;
     private final Control.Admitted admitted;
     private @Nullable Borrower holder;
@@ -24,7 +36,8 @@ final class Lease implements Target.Observer {
     /** The version of the catalog that the backend's prepared statements are known to fit. */
     private long statementsVersion;
 
-    Lease(BackendPool pool, Target target, Control.Admitted admitted) {
+    Lease(BackendPool pool, Target target, Control.Admitted admitted, long startNanos) {
+        this.startNanos = startNanos;
         this.pool = pool;
         this.target = target;
         this.admitted = admitted;
@@ -41,10 +54,14 @@ final class Lease implements Target.Observer {
         return admitted;
     }
 
-    /** @param announces whether the client gets the process id of this backend at its login */
-    void grant(Borrower borrower, boolean announces) {
+    Age age() {
+        return new Age(target.server(), admitted.catalogVersion(), startNanos);
+    }
+
+    /** While the server has places, a client that logs in gets the process id of its backend. */
+    void grant(Borrower borrower, boolean isLogin) {
         holder = borrower;
-        isAnnounced = announces;
+        isAnnounced = isLogin && (kind == null || !pool.isFull());
     }
 
     boolean isAnnounced() {
@@ -68,7 +85,8 @@ final class Lease implements Target.Observer {
         if (strength == Tie.ABANDONED) {
             takeFromHolder();
         }
-        pool.idle(this, kind, strength);
+        // A client may pass the id that it knows to pg_cancel_backend.
+        pool.idle(this, isAnnounced && strength != Tie.ABANDONED ? null : kind, strength);
     }
 
     /** Reverses {@link #offer}. */
@@ -105,8 +123,18 @@ final class Lease implements Target.Observer {
      * preparing it again would give the same. Fails if PostgreSQL refuses a setting.
      */
     Future<Void> reset(Map<String, String> settings, Map<String, Prepared> statements, Duration limit) {
-        boolean keepsPlans =
+        boolean hasSameSettings =
                 !target.traces().hasChangedSettings() && target.settings().equals(settings);
+        return reset(settings, statements, hasSameSettings, limit);
+    }
+
+    /** Like {@link #reset}, for a new session. It gets no plan, because one may have a constant such as the time of its planning. */
+    Future<Void> resetForLogin(Duration limit) {
+        return reset(Map.of(), Map.of(), false, limit);
+    }
+
+    private Future<Void> reset(
+            Map<String, String> settings, Map<String, Prepared> statements, boolean keepsPlans, Duration limit) {
         target.forgetTraces();
         return StateCopy.reset(target, settings, keepsPlans ? statements : Map.of(), keepsPlans, limit)
                 .onSuccess(_ -> {

@@ -11,29 +11,29 @@ final class SessionKind {
     private final Map<String, String> parameters;
     private final Origin origin;
     private final long defaults;
-    private final Set<String> customNames;
+    private final Set<String> marks;
     private final int hash;
 
     /**
      * @param parameters the client's startup parameters, with its role, database and address
      * @param defaults a digest of the settings of role and database
-     * @param customNames the custom settings that are defined. A RESET leaves them as empty strings
+     * @param marks see {@link Traces#marks}
      */
-    SessionKind(Map<String, String> parameters, Origin origin, long defaults, Set<String> customNames) {
+    SessionKind(Map<String, String> parameters, Origin origin, long defaults, Set<String> marks) {
         this.parameters = parameters;
         this.origin = origin;
         this.defaults = defaults;
-        this.customNames = customNames;
-        this.hash = Objects.hash(parameters, origin, defaults, customNames);
+        this.marks = marks;
+        this.hash = Objects.hash(parameters, origin, defaults, marks);
     }
 
-    /** This kind with these custom settings too. */
-    SessionKind with(Set<String> names) {
-        if (customNames.containsAll(names)) {
+    /** This kind with these marks too. */
+    SessionKind with(Set<String> more) {
+        if (marks.containsAll(more)) {
             return this;
         }
-        var all = new HashSet<>(customNames);
-        all.addAll(names);
+        var all = new HashSet<>(marks);
+        all.addAll(more);
         return new SessionKind(parameters, origin, defaults, Set.copyOf(all));
     }
 
@@ -43,7 +43,7 @@ final class SessionKind {
                 || (other instanceof SessionKind kind
                         && hash == kind.hash
                         && defaults == kind.defaults
-                        && customNames.equals(kind.customNames)
+                        && marks.equals(kind.marks)
                         && parameters.equals(kind.parameters)
                         && origin.equals(kind.origin));
     }

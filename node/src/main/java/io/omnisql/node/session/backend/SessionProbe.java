@@ -17,9 +17,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param basics the settings {@code omnisql.*}, the roles, and the settings that routing depends on
  * @param changed the other settings that the session has changed; complete only if they were asked for
+ * @param needsPrivileges whether only a privileged role may set one of those, so that a copy may fail
  * @param hasResources whether the session has state that cannot be copied; known only if it was asked for
  */
-record SessionProbe(Map<String, String> basics, Map<String, String> changed, boolean hasResources) {
+record SessionProbe(
+        Map<String, String> basics, Map<String, String> changed, boolean needsPrivileges, boolean hasResources) {
     static final String ROLE = "role";
     static final String AUTHORIZATION = "session_authorization";
     static final String READ_ONLY = "default_transaction_read_only";
@@ -52,7 +54,7 @@ record SessionProbe(Map<String, String> basics, Map<String, String> changed, boo
             .collect(Collectors.joining(", ", "SELECT ", ""));
 
     private static final String READ_CHANGED = """
-            SELECT pg_catalog.convert_to(name, 'UTF8'), pg_catalog.convert_to(setting, 'UTF8')
+            SELECT pg_catalog.convert_to(name, 'UTF8'), pg_catalog.convert_to(setting, 'UTF8'), context OPERATOR(pg_catalog.<>) 'user'
             FROM pg_catalog.pg_settings WHERE source OPERATOR(pg_catalog.=) 'session'""";
 
     /** pg_settings lacks custom settings. */
@@ -91,20 +93,22 @@ record SessionProbe(Map<String, String> basics, Map<String, String> changed, boo
     static SessionProbe of(Answer answer) {
         Map<String, String> basics = new HashMap<>();
         Map<String, String> changed = new HashMap<>();
+        boolean needsPrivileges = false;
         boolean hasResources = false;
         for (List<byte @Nullable []> row : answer.rows()) {
             if (row.size() == BASICS.size()) {
                 for (int i = 0; i < row.size(); i++) {
                     basics.put(BASICS.get(i), text(row.get(i)));
                 }
-            } else if (row.size() == 2) {
+            } else if (row.size() > 1) {
+                needsPrivileges |= row.size() == 3 && text(row.get(2)).equals("\1");
                 changed.put(text(row.get(0)).toLowerCase(Locale.ROOT), text(row.get(1)));
             } else {
                 hasResources = true;
             }
         }
         changed.keySet().removeIf(name -> TRANSIENT.contains(name) || isCopiedAsBasic(name));
-        return new SessionProbe(basics, changed, hasResources);
+        return new SessionProbe(basics, changed, needsPrivileges, hasResources);
     }
 
     /** Whether only the basics tell if the session has changed this setting. */

@@ -79,6 +79,7 @@ public final class SessionState {
     private Site home = Site.LEADER;
 
     private boolean keepsBlocksOnPrimary;
+    private boolean hasPrivilegedSettings;
     private boolean isSurveyMissing;
     private boolean isStateLost;
     private @Nullable Target last;
@@ -395,9 +396,9 @@ public final class SessionState {
         return code != null && code.behind(statement.names().words()).equals(Footprint.NONE);
     }
 
-    /** Whether a write that {@link #isHarmlessAt} this primary would wait for its commit, as far as this node can know. */
-    public boolean commitsPlainlyAt(Target target) {
-        return !commitsWithoutWaiting() && !cache(Site.LEADER).mayBeOutdated(target);
+    /** Whether a transaction can begin at this target without {@link #readCodeAhead}. */
+    public boolean knowsCodeAhead(Target target) {
+        return target.site() != Site.LEADER || !cache(Site.LEADER).mayBeOutdated(target);
     }
 
     /** A request whose statement {@link #isHarmlessAt} this target has succeeded. */
@@ -549,7 +550,7 @@ public final class SessionState {
 
     /** What the state of the session would lose with this idle target. */
     Tie tieTo(Target target) {
-        if (pinAt(target) != null || holder == target.site() || isStateLost) {
+        if (pinAt(target) != null || holder == target.site() || isStateLost || hasPrivilegedSettings) {
             return Tie.PINNED;
         }
         if (!isAt(target) || pending.isEmpty()) {
@@ -727,6 +728,7 @@ public final class SessionState {
         pending.clear();
         isSurveyMissing = false;
         if (hasSettings) {
+            hasPrivilegedSettings = survey.needsPrivileges();
             pending.setCustomNames(survey.changed().keySet());
         }
         holder = holderNow;

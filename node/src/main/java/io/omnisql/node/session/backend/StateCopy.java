@@ -52,13 +52,13 @@ final class StateCopy {
                 : Buffer.buffer();
         target.statements().entrySet().removeIf(present -> {
             String name = present.getKey();
-            boolean isWanted = !name.isEmpty() && present.getValue().hasTextOf(next.get(name));
+            boolean isWanted = !name.isEmpty() && present.getValue().standsFor(next.get(name));
             if (!isWanted) {
                 messages.appendBuffer(FrontendMessage.close('S', name));
             }
             return !isWanted;
         });
-        Script script = (wanted.isEmpty() ? new Script() : Script.readCommitted())
+        Script script = Script.readCommitted()
                 .add("SET SESSION AUTHORIZATION DEFAULT")
                 .add("RESET ALL")
                 .add("DISCARD SEQUENCES");
@@ -107,14 +107,19 @@ final class StateCopy {
             Buffer defining = target.statements().containsKey(name) ? null : defining(definition);
             if (defining != null) {
                 missing.add(Map.entry(name, definition));
-                messages.appendBuffer(defining).appendBuffer(CONFIRMATION).appendBuffer(FrontendMessage.SYNC);
+                messages.appendBuffer(defining)
+                        .appendBuffer(definition.isDescribed() ? FrontendMessage.describe('S', name) : CONFIRMATION)
+                        .appendBuffer(FrontendMessage.SYNC);
             }
         });
         if (messages.length() == FrontendMessage.SYNC.length()) {
             return Future.succeededFuture();
         }
         return target.call(messages, 1 + missing.size(), limit)
-                .onSuccess(answer -> record(target, missing.iterator(), answer))
+                .map(answer -> record(target, missing.iterator(), answer))
+                .compose(closes -> closes.length() == 0
+                        ? Future.succeededFuture()
+                        : target.call(closes.appendBuffer(FrontendMessage.SYNC), 1, limit))
                 .mapEmpty();
     }
 
@@ -125,18 +130,29 @@ final class StateCopy {
                 : new Script().prepare(sql, List.of()).execute(List.of()).closed();
     }
 
-    /** Each definition ends with either an error or the NoData of its confirmation. */
-    private static void record(Target target, Iterator<Map.Entry<String, Prepared>> sent, Answer answer) {
+    /**
+     * Each definition ends with an error, or with the RowDescription or NoData of its confirmation. Returns the messages that close the
+     * statements whose types have changed: the client would misread their values.
+     */
+    private static Buffer record(Target target, Iterator<Map.Entry<String, Prepared>> sent, Answer answer) {
+        Buffer closes = Buffer.buffer();
+        Buffer parameters = null;
         for (Buffer message : answer.messages()) {
-            if ((message.getByte(0) == 'E' || message.getByte(0) == 'n') && sent.hasNext()) {
+            byte type = message.getByte(0);
+            parameters = type == 't' ? message : parameters;
+            if ((type == 'E' || type == 'n' || type == 'T') && sent.hasNext()) {
                 Map.Entry<String, Prepared> statement = sent.next();
-                if (message.getByte(0) == 'n') {
-                    target.statements().put(statement.getKey(), statement.getValue());
+                Prepared definition = statement.getValue();
+                if (type != 'E' && definition.fits(Objects.requireNonNull(parameters)) && definition.fits(message)) {
+                    target.statements().put(statement.getKey(), definition);
+                } else if (type != 'E') {
+                    closes.appendBuffer(FrontendMessage.close('S', statement.getKey()));
                 }
             }
         }
         // The answer was too long to keep.
         sent.forEachRemaining(statement -> target.statements().put(statement.getKey(), statement.getValue()));
+        return closes;
     }
 
     private static void set(Script script, String name, @Nullable String value) {

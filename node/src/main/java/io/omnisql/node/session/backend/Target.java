@@ -195,9 +195,10 @@ public final class Target {
         return admitted;
     }
 
-    /** Whether it is lost because the server has no place for a further backend. */
+    /** Whether it is lost because the server has no place for a further backend. PostgreSQL also counts those without a pool. */
     boolean foundNoPlace() {
-        return foundNoPlace;
+        Buffer fatal = loss == null || admitted == null || !admitted.mayShare() ? null : loss.fatal();
+        return foundNoPlace || (fatal != null && BackendMessage.sqlState(fatal).equals(SqlState.TOO_MANY_CONNECTIONS));
     }
 
     /** The last values of PostgreSQL's ParameterStatus messages. */
@@ -226,6 +227,7 @@ public final class Target {
 
     void setSettings(Map<String, String> changed) {
         settings = changed;
+        traces.add(changed);
     }
 
     /** Sends messages whose answers go to the owner. */

@@ -9,9 +9,7 @@ import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.client.SessionDefaults;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
-import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
@@ -141,16 +139,19 @@ public final class Targets {
         } else if (!origin.database().equals(found.database())) {
             throw new SqlFailure(DATABASE_REPLACED);
         }
-        for (Buffer message : greeting.messages()) {
-            if (message.getByte(0) == 'S'
-                    && Messages.text(message, Frames.HEADER_BYTES).equals(SERVER_VERSION)) {
-                serverVersion = Messages.text(message, Frames.HEADER_BYTES + SERVER_VERSION.length() + 1);
-                pipelineOpensBlock = PostgresVersion.find(serverVersion.replaceFirst("\\D.*", ""))
-                        .filter(version -> Internals.of(version).pipelineOpensBlock())
-                        .isPresent();
-            }
-        }
+        noteVersion(target);
         return new Opened(target, greeting, settings);
+    }
+
+    /** The client is about to get this target. */
+    void noteVersion(Target target) {
+        String reported = target.reports().getOrDefault(SERVER_VERSION, serverVersion);
+        if (!reported.equals(serverVersion)) {
+            serverVersion = reported;
+            pipelineOpensBlock = PostgresVersion.find(serverVersion.replaceFirst("\\D.*", ""))
+                    .filter(version -> Internals.of(version).pipelineOpensBlock())
+                    .isPresent();
+        }
     }
 
     /** That of the target that was opened last; empty before the first. */

@@ -6,16 +6,24 @@ import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** What a client's statements may have left in a backend, apart from the settings and prepared statements that the node copies. */
 final class Traces {
-    private static final int NAMES_MAX = 64;
+    private static final int MARKS_MAX = 64;
 
     /** Temporary objects leave their schema, and the node has not read what the others do. */
-    private static final Set<Trait> PRIVATE = Set.of(Trait.RESOURCES, Trait.OPAQUE, Trait.UNREAD, Trait.PROCESS_ID);
+    private static final Set<Trait> PRIVATE = Set.of(Trait.RESOURCES, Trait.OPAQUE, Trait.UNREAD);
 
-    private final Set<String> customNames = new HashSet<>();
+    /** These settings decide what a name means. PL/pgSQL resolves the types of a function once, and no reset undoes that. */
+    private static final Set<String> OF_NAMES = Set.of("search_path", SessionProbe.ROLE, SessionProbe.AUTHORIZATION);
+
+    /** The other ways to write those after SET, and the seed of random(). */
+    private static final Set<String> LASTING =
+            Set.of("schema", "session", "authorization", "seed", Footprint.ANY_SETTING);
+
+    private final Set<String> marks = new HashSet<>();
     private boolean isPrivate;
     private boolean hasChangedSettings;
     private boolean hasShownProcessId;
@@ -32,41 +40,74 @@ final class Traces {
                 isPrivate |= PRIVATE.contains(trait);
             }
             isPrivate |= kind == Kind.OTHER; // DDL may run code that it has just defined.
-            hasShownProcessId |= statement.has(Trait.PROCESS_ID);
             callsSequences |= statement.has(Trait.SEQUENCE);
             if (statement.has(Trait.LAST_VALUE)) {
-                readsSequences = true;
                 hasDrawn &= callsSequences; // A driver that asks for the id of an INSERT does so once.
             }
-            if (kind == Kind.WRITE || kind == Kind.COPY_IN || statement.has(Trait.SEQUENCE)) {
+            boolean mayWrite = kind == Kind.WRITE || kind == Kind.COPY_IN || kind == Kind.OTHER;
+            if (mayWrite
+                    || statement.has(Trait.SEQUENCE)
+                    || !statement.routines().isEmpty()) {
                 mayHaveDrawn();
             }
             if (kind == Kind.SET) {
-                addSetting(statement.name());
+                addSet(statement);
             }
+        }
+    }
+
+    /** The node learns the value of a lasting SET from its survey. */
+    private void addSet(Statement set) {
+        if (set.has(Trait.SETTINGS) || set.has(Trait.RESETS)) {
+            addSetting(set.name());
+        } else {
+            addLocalSetting(set.name());
         }
     }
 
     /** The statements have run, and have done this themselves or through stored code. */
     void add(PendingChanges changes) {
-        isPrivate |= changes.pin() != null || changes.has(Trait.RESOURCES);
+        hasShownProcessId |= changes.has(Trait.PROCESS_ID);
+        readsSequences |= changes.has(Trait.LAST_VALUE);
+        isPrivate |= hasShownProcessId || changes.pin() != null || changes.has(Trait.RESOURCES);
         hasChangedSettings |= changes.isKnown();
-        changes.localSettings().forEach(this::addSetting);
+        changes.localSettings().forEach(this::addLocalSetting);
+    }
+
+    /** The backend has these settings now. */
+    void add(Map<String, String> settings) {
+        settings.forEach((name, value) -> {
+            if (OF_NAMES.contains(name)) {
+                mark(name + "=" + value);
+            } else if (isCustom(name)) {
+                mark(name);
+            }
+        });
+    }
+
+    private void addLocalSetting(String name) {
+        isPrivate |= OF_NAMES.contains(name) || LASTING.contains(name);
+        addSetting(name);
     }
 
     private void addSetting(String name) {
-        if (name.equals(Footprint.ANY_SETTING) || customNames.size() >= NAMES_MAX) {
-            isPrivate = true;
-        } else if (isCustom(name)) {
-            customNames.add(name);
-        } else {
-            hasChangedSettings = true;
+        hasChangedSettings = true;
+        if (isCustom(name)) {
+            mark(name);
         }
     }
 
     /** Whether PostgreSQL defines the setting when it is first set. The node defines its own in every backend. */
-    static boolean isCustom(String name) {
+    private static boolean isCustom(String name) {
         return name.contains(".") && !SessionProbe.isCopiedAsBasic(name);
+    }
+
+    private void mark(String mark) {
+        if (marks.size() < MARKS_MAX) {
+            marks.add(mark);
+        } else {
+            isPrivate = true;
+        }
     }
 
     /** A statement may have taken a value from a sequence, as any write may. */
@@ -84,12 +125,12 @@ final class Traces {
         return isPrivate;
     }
 
-    /** The custom settings that may be defined now. They stay so, as empty strings. */
-    Set<String> customNames() {
-        return customNames;
+    /** What no reset removes: the names of custom settings, which stay defined as empty strings, and each search path and role. */
+    Set<String> marks() {
+        return marks;
     }
 
-    /** Whether statements may have been prepared under other settings than the current ones. */
+    /** Whether statements may have been planned under other settings than the current ones. */
     boolean hasChangedSettings() {
         return hasChangedSettings;
     }

@@ -1,7 +1,10 @@
 package io.omnisql.node.session.routing;
 
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.BackendMessage.Column;
 import io.omnisql.postgres.sql.Statement;
 import io.vertx.core.buffer.Buffer;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,11 @@ public final class Prepared {
     private final Statement statement;
     private final @Nullable Buffer parse;
     private final @Nullable String sql;
+
+    /** The types that the client has been told; null before that. */
+    private @Nullable Buffer parameters;
+
+    private int @Nullable [] columns;
 
     private Prepared(Statement statement, @Nullable Buffer parse, @Nullable String sql) {
         this.statement = statement;
@@ -48,9 +56,43 @@ public final class Prepared {
         return sql;
     }
 
-    /** Whether both have the same name, text and types of parameters. */
-    public boolean hasTextOf(@Nullable Prepared other) {
-        return other != null && canBeCopied() && Objects.equals(parse, other.parse) && Objects.equals(sql, other.sql);
+    /** Whether a backend that has this statement need not prepare the other. */
+    public boolean standsFor(@Nullable Prepared other) {
+        return other != null
+                && canBeCopied()
+                && Objects.equals(parse, other.parse)
+                && Objects.equals(sql, other.sql)
+                && Objects.equals(parameters, other.parameters)
+                && Arrays.equals(columns, other.columns);
+    }
+
+    /** The client has got this whole ParameterDescription or RowDescription of it, and may rely on the types. */
+    public void described(Buffer message) {
+        if (message.getByte(0) == 't' && parameters == null) {
+            parameters = message.copy();
+        } else if (message.getByte(0) == 'T' && columns == null) {
+            columns = types(message);
+        }
+    }
+
+    /** Whether the client knows any of its types. */
+    public boolean isDescribed() {
+        return parameters != null || columns != null;
+    }
+
+    /** Whether a ParameterDescription, a RowDescription or NoData agrees with what the client knows. */
+    public boolean fits(Buffer description) {
+        return switch (description.getByte(0)) {
+            case 't' -> parameters == null || parameters.equals(description);
+            case 'T' -> columns == null || Arrays.equals(columns, types(description));
+            default -> columns == null;
+        };
+    }
+
+    private static int[] types(Buffer rowDescription) {
+        return BackendMessage.columns(rowDescription).stream()
+                .mapToInt(Column::type)
+                .toArray();
     }
 
     boolean canBeCopied() {
