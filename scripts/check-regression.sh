@@ -6,6 +6,7 @@
 #   FOLDER  PostgreSQL's sources (Debian: apt-get source postgresql-17). Scripts of a newer minor version than the server's may crash it
 #   NAME    a script of src/test/regress/sql, or a test of src/test/isolation/specs; default: all
 # WHERE=leader or WHERE=follower uses only this node. SUITE=regress or SUITE=isolation runs only this suite.
+# PRESSURE=true gives the cluster 5 backends, and 50 further clients.
 # OMNISQL_TEST_POSTGRES_VERSION=18 or 19 chooses the version of the servers; the default is 17.
 set -euo pipefail
 
@@ -44,7 +45,10 @@ rm -rf "$results"
 mkdir -p "$results"
 work=$(mktemp -d)
 cluster() { "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset 7000 "$@"; }
+pressure=""
+[ "${PRESSURE:-}" != true ] || export OMNISQL_POSTGRES_PARAMETERS_MAX_CONNECTIONS=5
 cleanup() {
+  [ -z "$pressure" ] || kill "$pressure"
   cluster stop >/dev/null 2>&1 || true
   stop_plain_postgresql "$work" >/dev/null 2>&1 || true
   rm -rf "$work"
@@ -67,7 +71,13 @@ run() {
 run_at() {
   [ "${WHERE:-$1}" = "$1" ] || return 0
   cluster --fresh --postgres-version "$version" --postgres-programs "$programs" start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; exit 1; }
+  if [ "${PRESSURE:-}" = true ]; then
+    "$root/scripts/pressure.sh" "$(cluster url "$2")" &
+    pressure=$!
+  fi
   run "$1" "$(cluster url "$2")"
+  [ -z "$pressure" ] || kill "$pressure"
+  pressure=""
   cluster stop >/dev/null
   mkdir "$results/$1-logs"
   (cd "$work/cluster" && find . -name '*.log' -exec cp --parents {} "$results/$1-logs" ';')

@@ -20,6 +20,8 @@ public enum FeatureKind {
     CHANGED_PARAMETERS,
     SMALL_WAL,
     REGRESSION_SCRIPTS,
+    /** More clients than backends. */
+    PRESSURE,
     /** The run ends at the limit. */
     TRANSACTION_IDS_NEAR_THEIR_LIMIT;
 
@@ -40,6 +42,7 @@ public enum FeatureKind {
             case CHANGED_PARAMETERS -> new ChangedParameters();
             case SMALL_WAL -> new SmallWal();
             case REGRESSION_SCRIPTS -> new RegressionScripts(folder);
+            case PRESSURE -> new Pressure();
             case TRANSACTION_IDS_NEAR_THEIR_LIMIT -> new TransactionIdLimit();
         };
     }
