@@ -38,6 +38,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,7 @@ final class LocalDatabase implements Database {
     private final DamageMark damage;
     private final LogicalSlots slots;
     private final LongAdder earlyWalBytes = new LongAdder();
+    private final AtomicInteger servedRewinds = new AtomicInteger();
     private volatile Copy copy;
     private volatile @Nullable WalSource source;
     private volatile @Nullable RunningPrimary running;
@@ -462,6 +464,17 @@ final class LocalDatabase implements Database {
     @Override
     public boolean prepareShutdown() {
         return Objects.requireNonNull(running).prepareShutdown().isDone();
+    }
+
+    /** A peer's pg_rewind reads from the primary until {@code end} completes. */
+    void serveRewind(CompletionStage<?> end) {
+        servedRewinds.incrementAndGet();
+        var _ = end.whenComplete((_, _) -> servedRewinds.decrementAndGet());
+    }
+
+    @Override
+    public boolean servesRewind() {
+        return servedRewinds.get() > 0;
     }
 
     @Override

@@ -30,8 +30,14 @@ final class RewindSource implements AutoCloseable {
         }
         peer.pause();
         Future.fromCompletionStage(damage.verify(DamageChecks.Purpose.REWIND).isIntact(), vertx.getOrCreateContext())
-                .onSuccess(isIntact -> RewindTunnel.serve(
-                        peer, isIntact && source.equals(database.primary()) ? source : null, client));
+                .onSuccess(isIntact -> {
+                    if (isIntact && source.equals(database.primary())) {
+                        database.serveRewind(
+                                RewindTunnel.serve(peer, source, client).toCompletionStage());
+                    } else {
+                        var _ = peer.close();
+                    }
+                });
     }
 
     @Override

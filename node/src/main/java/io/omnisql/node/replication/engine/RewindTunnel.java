@@ -23,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /** Carries the session of pg_rewind over a peer connection, because the PostgreSQL servers cannot reach each other. */
 final class RewindTunnel implements AutoCloseable {
@@ -113,20 +112,16 @@ final class RewindTunnel implements AutoCloseable {
 
     /**
      * The other end: connects a peer's pg_rewind with this node's primary. The rewound data must replay up to the primary's position at
-     * the end of the session, so a barrier then makes the log reach it.
+     * the end of the session, so a barrier then makes the log reach it. The result completes at that end.
      */
-    static void serve(NetSocket peer, @Nullable Primary primary, NetClient client) {
-        if (primary == null) {
-            var _ = peer.close();
-            return;
-        }
+    static Future<Void> serve(NetSocket peer, Primary primary, NetClient client) {
         peer.pause();
-        client.connect(SocketAddress.domainSocketAddress(
+        return client.connect(SocketAddress.domainSocketAddress(
                         primary.socketAddress().getPath().toString()))
                 .onFailure(failure -> peer.close())
-                .onSuccess(postgres -> {
+                .compose(postgres -> {
                     var _ = peer.pipeTo(postgres);
-                    postgres.pipeTo(peer).onComplete(ended -> {
+                    return postgres.pipeTo(peer).onComplete(ended -> {
                         var _ = primary.barrier();
                     });
                 });

@@ -96,6 +96,9 @@ public interface Database {
     /** Prepares a quick {@link #shutDown} in the background, while the primary serves. Returns whether that has ended. */
     boolean prepareShutdown();
 
+    /** Whether the pg_rewind of a peer reads from the primary now. Does not block. */
+    boolean servesRewind();
+
     /** Stops the primary cleanly, after its open transactions, and lets its last WAL be decided. Every wait has a bound. */
     void shutDown() throws IOException;
 

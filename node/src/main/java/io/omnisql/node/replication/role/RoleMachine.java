@@ -44,6 +44,9 @@ public final class RoleMachine {
 
     private static final long TRANSFER_RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
+    /** How long a planned handover waits for the rewinds of peers. An interrupted one costs a snapshot. */
+    private static final long REWIND_NANOS_MAX = Duration.ofMinutes(5).toNanos();
+
     private static final String TRIMMED = "it needs entries that the other members have trimmed";
 
     private final Consensus log;
@@ -59,6 +62,7 @@ public final class RoleMachine {
     private volatile boolean yields;
     private int failures;
     private long failedNanos;
+    private long withoutHandOverNanos;
     private boolean hasFailedAtData;
     private boolean hasReplacedFailingData;
 
@@ -97,6 +101,7 @@ public final class RoleMachine {
         this.rejoin = new Rejoin(log, database, steps);
         this.timelines = new Timelines(log, database, rejoin);
         this.state = new Stopped(nowNanos, nowNanos, null);
+        this.withoutHandOverNanos = nowNanos;
     }
 
     /** What PostgreSQL does now. */
@@ -142,6 +147,7 @@ public final class RoleMachine {
     /** Takes the next action, if one is due. It may block for as long as a rewind or a snapshot takes. */
     public void step(LongSupplier clock) {
         NodeId successor = handOverTo.updateAndGet(to -> activity() == Activity.PRIMARY ? to : null);
+        withoutHandOverNanos = successor == null ? clock.getAsLong() : withoutHandOverNanos;
         try {
             // In this order: the entries are at least as recent as the status.
             Status status = log.status();
@@ -158,7 +164,7 @@ public final class RoleMachine {
             } else if (isDeposed(status, decided.point())) {
                 stop(clock);
                 steps.accept(Step.DEPOSED);
-            } else if (successor != null && status.isLeading() && database.prepareShutdown()) {
+            } else if (successor != null && status.isLeading() && mayShutDown(clock.getAsLong())) {
                 handOver(successor, clock);
             } else if (Epochs.isCurrentLeader(status, decided) && epochs.holds(status, decided)) {
                 lead(status, decided.point());
@@ -338,6 +344,11 @@ public final class RoleMachine {
                 || point.timelines().stream().anyMatch(timeline -> !timeline.isCreatedAt(status.node()))
                 || status.configuration().quorum().accept() == 1
                 || log.successor(null).isPresent();
+    }
+
+    private boolean mayShutDown(long now) {
+        return database.prepareShutdown()
+                && (!database.servesRewind() || now - withoutHandOverNanos >= REWIND_NANOS_MAX);
     }
 
     /** The primary's last WAL is decided before it leaves, so it can rejoin without a rewind. */

@@ -209,6 +209,7 @@ class MutantsTest {
 
     private static List<Mutant> inSnapshots() {
         return List.of(
+                new Mutant("a handover interrupts a rewind", "role/RoleMachine", "!database.servesRewind()", "true"),
                 new Mutant(
                         "a snapshot counts before its WAL is decided",
                         "role/Rejoin",

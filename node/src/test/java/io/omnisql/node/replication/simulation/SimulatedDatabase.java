@@ -28,6 +28,7 @@ final class SimulatedDatabase implements Database {
     private final Node node;
     private @Nullable PostgresRun run;
     private int preparationSteps;
+    private @Nullable PrimaryRun rewindSource;
     private boolean isOffered;
     private boolean wasRewindRefused;
     private long xmin;
@@ -316,7 +317,15 @@ final class SimulatedDatabase implements Database {
     }
 
     @Override
+    public boolean servesRewind() {
+        PrimaryRun primary = primary();
+        return primary != null
+                && cluster.processes().stream().anyMatch(peer -> primary.equals(peer.database.rewindSource));
+    }
+
+    @Override
     public void shutDown() throws IOException {
+        check(!servesRewind(), "The handover of %s interrupts a rewind", node);
         change(() -> {
             PrimaryRun primary = runningPrimary();
             primary.beginShutdown();
@@ -357,8 +366,10 @@ final class SimulatedDatabase implements Database {
             WalRecord own = stoppedFolder().last;
             WalRecord common = lastCommon(own, source.database.folder().last);
             folder().isHalfRewound = true;
+            rewindSource = primary;
             process.interruptible();
             process.block(cluster.random.nextInt(400));
+            rewindSource = null;
             if (!primary.equals(source.database.primary()) || !cluster.isLinked(node.id, from)) {
                 throw new IOException("pg_rewind has lost its connection");
             }
