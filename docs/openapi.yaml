@@ -83,6 +83,22 @@ components:
           type: string
         peerDigest:
           type: string
+    Elections:
+      type: object
+      properties:
+        timeoutMillis:
+          type: integer
+          format: int64
+          description: "The election timeout in force: from one to ten times the configured\
+            \ one."
+        recent:
+          type: integer
+          format: int32
+          description: Elections and handovers that this node has seen in the last
+            ten minutes.
+        overloaded:
+          type: boolean
+          description: Whether this node lacks processor time.
     Error:
       type: object
       description: An error with the fields of PostgreSQL.
@@ -243,6 +259,8 @@ components:
           description: "Conditions that need a person, although the node serves."
         gateways:
           $ref: "#/components/schemas/Gateways"
+        elections:
+          $ref: "#/components/schemas/Elections"
     Notice:
       type: object
       properties:

@@ -69,6 +69,16 @@ public record Readiness(
         return postgres != null && postgres;
     }
 
+    /** Whether the node lacks processor time. Earlier releases do not tell. */
+    public boolean isOverloaded() {
+        return nodeCheck(json).path("data").path("overloaded").asBoolean();
+    }
+
+    /** The elections and handovers that the node has seen in the last ten minutes. Earlier releases report none. */
+    public int recentElections() {
+        return nodeCheck(json).path("data").path("recentElections").asInt();
+    }
+
     /** The node's warnings. Earlier releases report none. */
     public List<Warning> warnings() {
         return nodeCheck(json)

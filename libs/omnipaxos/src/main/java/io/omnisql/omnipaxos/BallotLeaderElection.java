@@ -21,6 +21,8 @@ final class BallotLeaderElection {
     private final Quorum quorum;
     private final long configurationId;
     private final Outbox outbox;
+    private final ElectionTimeout timeout;
+    private final boolean[] isLinkDown;
     private final @Nullable HeartbeatReply[] replies;
     private final @Nullable HeartbeatRequest[] lastRequests;
     private @Nullable HeartbeatReply[] lastReplies;
@@ -32,12 +34,31 @@ final class BallotLeaderElection {
     private int timeoutsToGiveWay;
     private boolean isCandidate = true;
     private int unhappyTimeouts;
+    private Watch watch;
 
-    BallotLeaderElection(Members members, Configuration configuration, int priority, Ballot promise, Outbox outbox) {
+    /** What this node knows of the leader of a ballot, and for how many rounds in a row it has had no proof that the leader works. */
+    private record Watch(Ballot ballot, Contact contact, int missedRounds) {}
+
+    private enum Contact {
+        /** The leader is from before this node's start, or the link to it has broken since its last proof. */
+        NONE,
+        ELECTED,
+        PROVEN
+    }
+
+    BallotLeaderElection(
+            Members members,
+            Configuration configuration,
+            int priority,
+            Ballot promise,
+            Outbox outbox,
+            ElectionTimeout timeout) {
         this.members = members;
         this.quorum = configuration.quorum();
         this.configurationId = configuration.id();
         this.outbox = outbox;
+        this.timeout = timeout;
+        this.isLinkDown = new boolean[members.count()];
         this.priority = priority;
         this.replies = new HeartbeatReply[members.count()];
         this.lastReplies = replies.clone();
@@ -45,6 +66,7 @@ final class BallotLeaderElection {
         // After a restart this node's own ballot has number 0, so the other nodes see that their leader is gone.
         this.own = ballot(promise.isNone() ? 1 : 0);
         this.leader = promise.isNone() ? own : promise;
+        this.watch = new Watch(leader, Contact.NONE, 0);
         // Replies to heartbeat rounds from before the restart must not count. The promise usually rises between two
         // restarts, so the round numbers start from it.
         this.round = promise.number() << ROUND_BITS;
@@ -109,6 +131,7 @@ final class BallotLeaderElection {
 
     /** Repeats the heartbeats that were lost without the link. Otherwise the nodes of a new cluster would all elect themselves. */
     void onLinkUp(int member) {
+        isLinkDown[member] = false;
         outbox.send(member, new HeartbeatRequest(configurationId, round));
         reply(member);
     }
@@ -120,11 +143,13 @@ final class BallotLeaderElection {
      * @return whether the member is the leader
      */
     boolean onLinkDown(int member) {
+        isLinkDown[member] = true;
         if (members.leaderOf(leader) != member) {
             return false;
         }
         replies[member] = null;
         happy = false;
+        watch = new Watch(leader, Contact.NONE, 0);
         for (int peer = 0; peer < members.count(); peer++) {
             reply(peer);
         }
@@ -148,7 +173,7 @@ final class BallotLeaderElection {
     @Nullable
     Ballot onElectionTimeout(boolean isAccepting, Ballot promise) {
         followHighest();
-        happy = computeHappy(isAccepting);
+        happy = countRound(isLeaderProven(isAccepting), promise);
         timeoutsToGiveWay = Math.max(0, timeoutsToGiveWay - 1);
         unhappyTimeouts = happy ? 0 : Math.min(unhappyTimeouts + 1, TIMEOUTS_GIVEN_WAY);
         boolean stands = timeoutsToGiveWay == 0 && (isCandidate || unhappyTimeouts == TIMEOUTS_GIVEN_WAY);
@@ -178,7 +203,37 @@ final class BallotLeaderElection {
         }
     }
 
-    private boolean computeHappy(boolean isAccepting) {
+    /** Returns whether this node keeps its leader. Waiting can only prevent an election: a candidate needs the replies of this round. */
+    private boolean countRound(boolean isProven, Ballot promise) {
+        timeout.onRoundEnded();
+        Watch before = watch.ballot.equals(leader) ? watch : new Watch(leader, Contact.ELECTED, 0);
+        if (isProven) {
+            timeout.onProven(before.contact == Contact.PROVEN ? before.missedRounds : 0);
+            watch = new Watch(leader, Contact.PROVEN, 0);
+            return true;
+        }
+        watch = new Watch(leader, before.contact, Math.min(before.missedRounds + 1, ElectionTimeout.ROUNDS_MAX));
+        if (!happy || watch.contact == Contact.NONE || isLeaderGone()) {
+            return false;
+        }
+        boolean hasExpired = watch.missedRounds >= timeout.rounds();
+        if (hasExpired && leader.equals(promise) && !leader.equals(own)) {
+            timeout.onExpired();
+        }
+        return !hasExpired;
+    }
+
+    /** Whether more than silence speaks against the leader: its link is broken, or it has given its ballot up. */
+    private boolean isLeaderGone() {
+        int member = members.leaderOf(leader);
+        if (member < 0 || member == members.self()) {
+            return !leader.equals(own);
+        }
+        HeartbeatReply reply = replies[member];
+        return isLinkDown[member] || (reply != null && !reply.ballot().equals(leader));
+    }
+
+    private boolean isLeaderProven(boolean isAccepting) {
         if (!leader.equals(own)) {
             return isConnectedToHappyLeader();
         }

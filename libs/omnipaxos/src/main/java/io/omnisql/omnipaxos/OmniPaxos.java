@@ -24,6 +24,7 @@ public final class OmniPaxos {
     private final Proposals proposals;
     private final DecidedLogFollower logFollower;
     private final DecidedLogFeed logFeed;
+    private final ElectionTimeout electionTimeout = new ElectionTimeout();
     private @Nullable Voter voter;
     private int priority;
     private boolean isCandidate = true;
@@ -307,6 +308,14 @@ public final class OmniPaxos {
     }
 
     /**
+     * Sets whether the host lacks processor time. If so, this node waits ten election timeouts for a silent leader, and as the leader for
+     * its quorum. A broken link still counts at once.
+     */
+    public void setOverloaded(boolean isOverloaded) {
+        electionTimeout.setOverloaded(isOverloaded);
+    }
+
+    /**
      * Makes this node a candidate at once. This deposes the current leader even if it works well. No effect if this node is the leader or
      * a learner.
      */
@@ -372,6 +381,7 @@ public final class OmniPaxos {
                 voter == null ? 0 : voter.roundStartIndex(),
                 voter != null && voter.isHappy(),
                 acceptor.log().isSealed(),
+                electionTimeout.rounds() * settings.electionTimeoutTicks(),
                 voter == null ? List.of() : voter.peers());
     }
 
@@ -415,7 +425,7 @@ public final class OmniPaxos {
 
     private void beginConfiguration() {
         if (acceptor.configurationState().votes(self) && !acceptor.promise().isUnknown()) {
-            Voter next = new Voter(self, settings, acceptor, outbox, proposals);
+            Voter next = new Voter(self, settings, acceptor, outbox, proposals, electionTimeout);
             next.setPriority(priority);
             next.setCandidate(isCandidate);
             voter = next;

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the leader that this node follows, or null if none is known
  * @param roundStartIndex length of the log that the leader adopted; 0 unless this node leads in the accept phase
  * @param reconfiguring whether the log ends with a stop sign that is not known to be decided
+ * @param electionTimeoutTicks the timeout in force: from one to ten times the configured one
  */
 public record Status(
         NodeId node,
@@ -24,6 +25,7 @@ public record Status(
         long roundStartIndex,
         boolean happy,
         boolean reconfiguring,
+        int electionTimeoutTicks,
         List<Peer> peers) {
 
     public Status {

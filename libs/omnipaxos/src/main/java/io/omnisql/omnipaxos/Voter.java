@@ -17,7 +17,13 @@ final class Voter {
     private final BallotLeaderElection election;
     private int electionTicks;
 
-    Voter(NodeId self, Settings settings, Acceptor acceptor, Outbox outbox, Proposals proposals) {
+    Voter(
+            NodeId self,
+            Settings settings,
+            Acceptor acceptor,
+            Outbox outbox,
+            Proposals proposals,
+            ElectionTimeout timeout) {
         this.configuration = acceptor.configuration();
         this.members = new Members(self, configuration);
         this.settings = settings;
@@ -26,8 +32,8 @@ final class Voter {
         outbox.serve(members);
         Shared shared = new Shared(members, configuration.quorum(), settings, acceptor, outbox, proposals);
         this.sequencePaxos = new SequencePaxos(shared);
-        this.election =
-                new BallotLeaderElection(members, configuration, settings.priority(), acceptor.promise(), outbox);
+        this.election = new BallotLeaderElection(
+                members, configuration, settings.priority(), acceptor.promise(), outbox, timeout);
     }
 
     void tick() {

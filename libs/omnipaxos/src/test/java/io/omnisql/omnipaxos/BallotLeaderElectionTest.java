@@ -17,7 +17,7 @@ class BallotLeaderElectionTest {
 
     private BallotLeaderElection election() {
         outbox.serve(members);
-        return new BallotLeaderElection(members, five, 0, LOST, outbox);
+        return new BallotLeaderElection(members, five, 0, LOST, outbox, new ElectionTimeout());
     }
 
     /** R12. */

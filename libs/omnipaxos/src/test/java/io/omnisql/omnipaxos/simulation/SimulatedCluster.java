@@ -30,6 +30,7 @@ final class SimulatedCluster implements SimulatedReplica.Environment {
     private final Trace trace = new Trace(events);
     private final Map<NodeId, SimulatedReplica> replicas = new TreeMap<>();
     private final Map<NodeId, Long> diskFreeAt = new TreeMap<>();
+    private final Map<NodeId, Long> pausedUntil = new TreeMap<>();
     private final TreeSet<NodeId> installing = new TreeSet<>();
     private int installs;
     private final SimulatedNetwork network;
@@ -136,12 +137,28 @@ final class SimulatedCluster implements SimulatedReplica.Environment {
         if (replicas.get(replica.id()) != replica) {
             return; // The replica was destroyed.
         }
-        replica.input(OmniPaxos::tick);
-        afterInput(replica);
+        if (!isPaused(replica.id())) {
+            replica.input(OmniPaxos::tick);
+            afterInput(replica);
+        }
         events.after(period, () -> tick(replica, period));
     }
 
+    /** Stops the node's process for a while. Its messages wait, and its ticks are dropped, as the real host does. */
+    void pause(NodeId node, long ticks) {
+        trace.add("%s pauses for %d ticks", node, ticks);
+        pausedUntil.put(node, events.now() + ticks * EventQueue.TICK);
+    }
+
+    boolean isPaused(NodeId node) {
+        return events.now() < pausedUntil.getOrDefault(node, 0L);
+    }
+
     private void deliver(NodeId from, NodeId to, Message original) {
+        if (isPaused(to)) {
+            events.at(pausedUntil.getOrDefault(to, 0L), () -> deliver(from, to, original));
+            return;
+        }
         SimulatedReplica replica = replicas.get(to);
         Message message = mutation.delivered(from, to, original);
         if (message != null && replica != null && replica.isUp()) {

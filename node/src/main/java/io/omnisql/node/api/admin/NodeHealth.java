@@ -109,6 +109,8 @@ public class NodeHealth {
                 .withData("waitsForSnapshot", waits)
                 .withData("agreesWithPeers", true) // Nodes are physical copies. Scripts may still read this name.
                 .withData("activity", StatusReport.text(activity))
+                .withData("overloaded", facts.loop().isOverloaded())
+                .withData("recentElections", facts.loop().elections().recent())
                 .withData("diskSizeBytes", facts.watch().files().totalBytes())
                 .withData("diskFreeBytes", facts.watch().files().usableBytes())
                 .status(serves && !waitsForLeader)

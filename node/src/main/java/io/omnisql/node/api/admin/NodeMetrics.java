@@ -39,6 +39,7 @@ final class NodeMetrics {
         var metrics = new NodeMetrics(registry, facts);
         metrics.remove(id -> id.getName().startsWith("omnisql."));
         metrics.replica();
+        metrics.elections();
         metrics.bindPeers();
         metrics.replication();
         metrics.damage();
@@ -93,6 +94,18 @@ final class NodeMetrics {
                 "omnisql.peer.refused.handshakes",
                 "Connections that ended before their handshake did",
                 facts.transport().traffic()::refusedHandshakes);
+    }
+
+    private void elections() {
+        gauge(
+                "omnisql.election.timeout.seconds",
+                "The election timeout in force",
+                () -> loop.elections().timeout().toMillis() / 1000.0);
+        gauge(
+                "omnisql.elections.recent",
+                "Elections and handovers in the last ten minutes",
+                () -> loop.elections().recent());
+        flag("omnisql.overloaded", "1 while this node lacks processor time", loop::isOverloaded);
     }
 
     private void slots() {

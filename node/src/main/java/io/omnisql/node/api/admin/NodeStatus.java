@@ -65,7 +65,20 @@ record NodeStatus(
         @Schema(description = "Conditions that need a person, although the node serves.")
         List<WarningStatus> warnings,
 
-        GatewayStatus gateways) {
+        GatewayStatus gateways,
+        ElectionStatus elections) {
+
+    /** How stable the leadership is. */
+    @Schema(name = "Elections")
+    record ElectionStatus(
+            @Schema(description = "The election timeout in force: from one to ten times the configured one.")
+            long timeoutMillis,
+
+            @Schema(description = "Elections and handovers that this node has seen in the last ten minutes.")
+            int recent,
+
+            @Schema(description = "Whether this node lacks processor time.")
+            boolean overloaded) {}
 
     /** The gateways of the cluster, as one member sees them. */
     @Schema(name = "Gateways")

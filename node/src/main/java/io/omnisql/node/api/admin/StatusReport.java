@@ -3,6 +3,7 @@ package io.omnisql.node.api.admin;
 import io.omnisql.node.api.admin.NodeStatus.BallotStatus;
 import io.omnisql.node.api.admin.NodeStatus.ConfigurationStatus;
 import io.omnisql.node.api.admin.NodeStatus.DigestStatus;
+import io.omnisql.node.api.admin.NodeStatus.ElectionStatus;
 import io.omnisql.node.api.admin.NodeStatus.LogStatus;
 import io.omnisql.node.api.admin.NodeStatus.PeerStatus;
 import io.omnisql.node.api.admin.NodeStatus.PostgresStatus;
@@ -11,6 +12,8 @@ import io.omnisql.node.api.admin.NodeStatus.SnapshotStatus;
 import io.omnisql.node.api.admin.NodeStatus.VersionStatus;
 import io.omnisql.node.api.admin.NodeStatus.WaitingStatus;
 import io.omnisql.node.api.admin.NodeStatus.WarningStatus;
+import io.omnisql.node.log.replica.Elections;
+import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.replication.engine.ReplicationReport;
 import io.omnisql.node.replication.snapshot.Snapshots;
 import io.omnisql.omnipaxos.Configuration;
@@ -64,7 +67,8 @@ final class StatusReport {
                         .map(warning -> new WarningStatus(warning.kind(), warning.message()))
                         .toList(),
                 new NodeStatus.GatewayStatus(
-                        facts.gateways().count(), facts.gateways().clients()));
+                        facts.gateways().count(), facts.gateways().clients()),
+                elections(facts.loop()));
     }
 
     /** The name of a state in status, readiness and metrics. */
@@ -77,6 +81,11 @@ final class StatusReport {
             return facts.replicator().isReadReplica() ? "reader" : "learner";
         }
         return status.isLeading() ? "leader" : "follower";
+    }
+
+    private static ElectionStatus elections(ReplicaLoop loop) {
+        Elections elections = loop.elections();
+        return new ElectionStatus(elections.timeout().toMillis(), elections.recent(), loop.isOverloaded());
     }
 
     private static BallotStatus ballot(Status status) {

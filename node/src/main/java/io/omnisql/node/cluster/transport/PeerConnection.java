@@ -189,6 +189,11 @@ final class PeerConnection implements PeerSocket.Events {
     }
 
     @Override
+    public boolean isPatient() {
+        return transport.handlers().inbox().isOverloaded();
+    }
+
+    @Override
     public void closed(String reason) {
         link = null;
         LOG.infof("Peer link down: peer=%s channel=%s reason=%s", peer, channel, reason);

@@ -164,6 +164,11 @@ final class PeerServer {
         }
 
         @Override
+        public boolean isPatient() {
+            return context.handlers().inbox().isOverloaded();
+        }
+
+        @Override
         public void closed(String reason) {
             links.remove(slot, this);
             if (!hasLinkOf(slot.peer())) {

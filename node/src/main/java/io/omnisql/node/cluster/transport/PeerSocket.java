@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class PeerSocket {
     private static final int FIRST_FRAME_BYTES_MAX = DiscoveryService.BYTES_MAX + MutualAuthentication.PROOF_BYTES;
 
+    private static final int PATIENCE = 3;
+
     private final Vertx vertx;
     private final NetSocket socket;
     private final TransportSettings settings;
@@ -39,6 +41,11 @@ final class PeerSocket {
     interface Events extends FrameCodec.Receiver {
         /** Called at each {@link TransportSettings#pingInterval} interval after the handshake. */
         default void tick() {}
+
+        /** Whether the established link may be silent for longer, because this node is overloaded and its peers may be too. */
+        default boolean isPatient() {
+            return false;
+        }
 
         /** The send queue is empty. */
         default void drained() {}
@@ -157,7 +164,8 @@ final class PeerSocket {
     private void onTimer() {
         boolean established = tally != null;
         long since = established ? lastBytesNanos : openedNanos;
-        if (System.nanoTime() - since > settings.silenceMax().toNanos()) {
+        long silenceNanosMax = settings.silenceMax().toNanos() * (events.isPatient() ? PATIENCE : 1);
+        if (System.nanoTime() - since > silenceNanosMax) {
             close(established ? SILENT : "no handshake in time");
             SessionSockets.abort(socket);
         } else if (established) {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *     larger
  * @param callsMax maximum number of unanswered calls to one peer, and on one connection from a peer
  * @param pingInterval interval between two pings
- * @param silenceMax a connection that receives no byte for this time is closed and dialled again
+ * @param silenceMax a connection that receives no byte for this time is closed and dialled again; an overloaded node waits
+ *     three times as long for a member
  * @param redialMin pause after the first failed attempt; it doubles with each further one
  * @param redialMax maximum pause between two attempts
  * @param secret proves that nodes belong to the same cluster; null when their certificates prove it

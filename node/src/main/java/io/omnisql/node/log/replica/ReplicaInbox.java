@@ -14,4 +14,7 @@ public interface ReplicaInbox {
 
     /** The connection that carries this node's heartbeats to a peer was opened or broke. */
     void heartbeatLinkChanged(NodeId peer, boolean isUp);
+
+    /** Whether this process has lacked processor time lately. */
+    boolean isOverloaded();
 }

@@ -11,6 +11,7 @@ import io.omnisql.omnipaxos.SnapshotMark;
 import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -179,6 +180,17 @@ public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, Aut
     public @Nullable Status status() {
         StepExecutor started = steps;
         return started == null ? null : started.status();
+    }
+
+    @Override
+    public boolean isOverloaded() {
+        StepExecutor started = steps;
+        return started != null && started.isOverloaded();
+    }
+
+    /** The timeout in force and the recent elections. The loop must have been started. */
+    public Elections elections() {
+        return Objects.requireNonNull(steps).elections();
     }
 
     /** Whether this node has reported within this time to a peer that the peer needs a snapshot. */

@@ -36,6 +36,8 @@ final class StepExecutor implements Runnable {
     private final FatalError fatalError;
     private final Thread thread = Thread.ofPlatform().name("replica").daemon().unstarted(this);
     private final ReentrantLock lock = new ReentrantLock();
+    private final Overload overload = new Overload(System.nanoTime());
+    private final RecentElections elections = new RecentElections();
     private volatile boolean stopping;
     private volatile boolean isLogBusy;
     private volatile long tokenSeen;
@@ -67,6 +69,15 @@ final class StepExecutor implements Runnable {
 
     Status status() {
         return status;
+    }
+
+    boolean isOverloaded() {
+        return overload.isPresent();
+    }
+
+    Elections elections() {
+        return new Elections(
+                parts.tick().multipliedBy(status.electionTimeoutTicks()), elections.count(System.nanoTime()));
     }
 
     boolean hasReportedSnapshot(Duration within) {
@@ -221,9 +232,7 @@ final class StepExecutor implements Runnable {
                 open(input);
             }
         }
-        if (ticker.takeDue(now)) {
-            parts.core().tick();
-        }
+        tickIfDue(now);
         if (parts.core().hasOutput()) {
             handleOutput();
         }
@@ -235,6 +244,23 @@ final class StepExecutor implements Runnable {
             wakeInTime();
         }
         return parts.core().hasOutput();
+    }
+
+    private void tickIfDue(long now) {
+        long dueNanos = ticker.dueNanos();
+        if (!ticker.takeDue(now)) {
+            return;
+        }
+        if (overload.ticked(dueNanos, now)) {
+            parts.core().setOverloaded(overload.isPresent());
+            if (overload.isPresent()) {
+                LOG.warn(
+                        "This node lacks processor time, so it waits longer for a silent leader and for its PostgreSQL");
+            } else {
+                LOG.info("This node has enough processor time again");
+            }
+        }
+        parts.core().tick();
     }
 
     private void handleOutput() {
@@ -286,6 +312,7 @@ final class StepExecutor implements Runnable {
                     after.leader(),
                     after.decidedIndex(),
                     after.acceptedIndex());
+            elections.promised(before.promise(), after.promise(), System.nanoTime());
             parts.listener().changed(after);
         }
     }

@@ -29,7 +29,8 @@ final class BackgroundChecks implements AutoCloseable {
     private final DamageChecks damage;
 
     BackgroundChecks(Replicator.Parts parts, NodeLog log, LocalDatabase database, RoleMachine machine) {
-        this.health = new HealthCheck(parts.server(), database, log.progress(), machine::activity);
+        this.health = new HealthCheck(
+                parts.server(), database, log.progress(), machine::activity, parts.replica()::isOverloaded);
         this.guards = new LogicalReplicationGuards(parts.server(), database);
         this.clientGuards = new ClientGuards(parts.server(), database, log.progress());
         this.collations = new CollationCheck(

@@ -11,6 +11,7 @@ import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
@@ -30,6 +31,9 @@ final class HealthCheck {
     private static final int CHECKS_WITHOUT_REPLAY_MAX = 10;
     private static final int CHECKS_WITHOUT_SOURCE_MAX = 5;
 
+    /** An overloaded node waits so many times as long for progress. A change of the leader would cost more than it could gain. */
+    private static final int PATIENCE_IN_OVERLOAD = 3;
+
     /** PostgreSQL's message when its WAL receiver ends without a connection. */
     private static final String SOURCE_UNREACHABLE = "could not connect to the primary server";
 
@@ -42,6 +46,7 @@ final class HealthCheck {
     private final LocalDatabase database;
     private final WalProgress progress;
     private final Supplier<Activity> activity;
+    private final BooleanSupplier isOverloaded;
     private final LibraryCheck libraries;
     private volatile Optional<String> problem = Optional.empty();
 
@@ -52,11 +57,17 @@ final class HealthCheck {
     private int checksWithoutSource;
     private long lastReplayed;
 
-    HealthCheck(PostgresServer server, LocalDatabase database, WalProgress progress, Supplier<Activity> activity) {
+    HealthCheck(
+            PostgresServer server,
+            LocalDatabase database,
+            WalProgress progress,
+            Supplier<Activity> activity,
+            BooleanSupplier isOverloaded) {
         this.server = server;
         this.database = database;
         this.progress = progress;
         this.activity = activity;
+        this.isOverloaded = isOverloaded;
         this.logins = new LoginCheck(server, database);
         this.libraries = new LibraryCheck(server);
     }
@@ -93,9 +104,10 @@ final class HealthCheck {
     }
 
     private Optional<String> check() {
-        Optional<String> login = logins.run();
-        Optional<String> stream = checkStream();
-        Optional<String> replay = checkReplay();
+        int patience = isOverloaded.getAsBoolean() ? PATIENCE_IN_OVERLOAD : 1;
+        Optional<String> login = logins.run(patience);
+        Optional<String> stream = checkStream(patience);
+        Optional<String> replay = checkReplay(patience);
         return isDiskFull() ? Optional.of(DISK_FULL) : login.or(() -> stream).or(() -> replay);
     }
 
@@ -105,18 +117,18 @@ final class HealthCheck {
     }
 
     /** Without a member that takes over, only a restart can help. */
-    private Optional<String> checkStream() {
+    private Optional<String> checkStream(int patience) {
         RunningPrimary primary = database.running();
         Duration stall = primary == null ? Duration.ZERO : primary.stalledFor();
         if (stall.compareTo(STREAM_STALL_BEFORE_RESTART) >= 0) {
             database.reportHung();
         }
-        return stall.compareTo(STREAM_STALL_MAX) >= 0
+        return stall.compareTo(STREAM_STALL_MAX.multipliedBy(patience)) >= 0
                 ? Optional.of("PostgreSQL does not deliver its WAL")
                 : Optional.empty();
     }
 
-    private Optional<String> checkReplay() {
+    private Optional<String> checkReplay(int patience) {
         long replayed = database.replayed();
         boolean isTakingOver = activity.get() == Activity.PROMOTING && database.running() == null;
         checksWithoutTakeover = isTakingOver && replayed == lastReplayed ? checksWithoutTakeover + 1 : 0;
@@ -132,10 +144,10 @@ final class HealthCheck {
         if (checksWithoutSource >= CHECKS_WITHOUT_SOURCE_MAX) {
             return Optional.of("PostgreSQL cannot reach its WAL source");
         }
-        if (checksWithoutTakeover >= CHECKS_WITHOUT_TAKEOVER_MAX) {
+        if (checksWithoutTakeover >= patience * CHECKS_WITHOUT_TAKEOVER_MAX) {
             return Optional.of("the takeover does not advance");
         }
-        return checksWithoutReplay >= CHECKS_WITHOUT_REPLAY_MAX
+        return checksWithoutReplay >= patience * CHECKS_WITHOUT_REPLAY_MAX
                 ? Optional.of("PostgreSQL has stopped replaying")
                 : Optional.empty();
     }

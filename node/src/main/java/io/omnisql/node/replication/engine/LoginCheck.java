@@ -53,8 +53,12 @@ final class LoginCheck {
         this.restart = restart;
     }
 
-    /** Returns the problem if logins fail repeatedly. If they keep failing, it has PostgreSQL restarted. */
-    Optional<String> run() {
+    /**
+     * Returns the problem if logins fail repeatedly. If they keep failing, it has PostgreSQL restarted.
+     *
+     * @param patience multiplies the number of failures that make a problem
+     */
+    Optional<String> run(int patience) {
         if (callsUntilLogin > 0) {
             callsUntilLogin--;
             return Optional.empty();
@@ -68,7 +72,7 @@ final class LoginCheck {
         if (++failures % FAILURES_BEFORE_RESTART == 0) {
             restart.run();
         }
-        return failures >= FAILURES_MAX ? failure : Optional.empty();
+        return failures >= patience * FAILURES_MAX ? failure : Optional.empty();
     }
 
     private Optional<String> logIn() {

@@ -18,6 +18,7 @@ final class RecordingInbox implements ReplicaInbox {
     private final List<Received> received = new CopyOnWriteArrayList<>();
     private final List<NodeId> reconnected = new CopyOnWriteArrayList<>();
     private final List<Map.Entry<NodeId, Boolean>> heartbeatLinks = new CopyOnWriteArrayList<>();
+    private volatile boolean isOverloaded;
 
     @Override
     public void received(NodeId from, Message message) {
@@ -32,6 +33,15 @@ final class RecordingInbox implements ReplicaInbox {
     @Override
     public void heartbeatLinkChanged(NodeId peer, boolean isUp) {
         heartbeatLinks.add(Map.entry(peer, isUp));
+    }
+
+    @Override
+    public boolean isOverloaded() {
+        return isOverloaded;
+    }
+
+    void overload() {
+        isOverloaded = true;
     }
 
     /** Returns the reported states of the link for heartbeats, in order. */

@@ -168,6 +168,22 @@ class RefusedPeerTest {
     }
 
     @Test
+    void overloadedNodeWaitsLongerForASilentMember() throws IOException {
+        TransportSettings settings = nodes.impatientSettings(1);
+        inbox.overload();
+        nodes.start(TestNodes.identity(1), settings, inbox, ECHO);
+        long startNanos = System.nanoTime();
+
+        try (RawPeer silent = handshake(1, hello(TestNodes.identity(2), ONE))) {
+            silent.readProven(FrameKind.HELLO);
+            assertThat(silent.isEnded()).isTrue();
+        }
+
+        assertThat(System.nanoTime() - startNanos)
+                .isGreaterThan(3 * settings.silenceMax().toNanos());
+    }
+
+    @Test
     void invalidFrameClosesTheConnection() throws IOException {
         nodes.start(1, inbox);
         for (Buffer bytes : List.of(

@@ -112,6 +112,7 @@ class MessageCoalescerTest {
                 0,
                 true,
                 false,
+                10,
                 peers));
     }
 

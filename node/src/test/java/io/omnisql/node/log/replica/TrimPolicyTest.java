@@ -36,6 +36,7 @@ class TrimPolicyTest {
                 0,
                 true,
                 false,
+                10,
                 List.of(new Peer(TWO, true, 590), new Peer(THREE, false, acceptedByThree)));
     }
 

@@ -23,7 +23,7 @@ class LoginCheckTest {
             throw failure;
         };
         var check = new LoginCheck(login, clientLogins::get, () -> true, restarts::incrementAndGet);
-        return Stream.generate(check::run)
+        return Stream.generate(() -> check.run(1))
                 .limit(20)
                 .flatMap(Optional::stream)
                 .distinct()
@@ -42,6 +42,17 @@ class LoginCheckTest {
 
         assertThat(problems(new SocketTimeoutException(), 0)).containsExactly("PostgreSQL does not answer");
         assertThat(restarts).hasValue(1);
+    }
+
+    @Test
+    void patientCheckNeedsMoreFailures() {
+        LoginCheck.Login silent = () -> {
+            throw new SocketTimeoutException();
+        };
+        var check = new LoginCheck(silent, clientLogins::get, () -> true, restarts::incrementAndGet);
+
+        assertThat(Stream.generate(() -> check.run(3)).limit(5)).allMatch(Optional::isEmpty);
+        assertThat(check.run(3)).contains("PostgreSQL does not answer");
     }
 
     @Test

@@ -58,6 +58,7 @@ class LeaderContactTest {
                 0,
                 true,
                 false,
+                10,
                 List.of(new Status.Peer(LEADER, reachesLeader, -1), new Status.Peer(OTHER, true, -1)));
     }
 
