@@ -47,10 +47,16 @@ public record Condition(
     /** No container of a member was recently killed at its memory limit. The condition is present only as long as it is False. */
     public static final String MEMORY_SUFFICIENT = "MemorySufficient";
 
+    /** No member lacks processor time. The condition is present only as long as it is False. */
+    public static final String CPU_SUFFICIENT = "CpuSufficient";
+
+    /** The leader does not change frequently. The condition is present only as long as it is False. */
+    public static final String LEADER_STABLE = "LeaderStable";
+
     /** The spec has no value that is valid but probably a mistake. The condition is present only as long as it is False. */
     public static final String SPEC_PLAUSIBLE = "SpecPlausible";
 
-    /** No machine or zone has a majority of the members. The condition is present only as long as it is False. */
+    /** No machine or zone has a majority of the members. The condition is present only as long as it is False or Unknown. */
     public static final String MEMBERS_SPREAD = "MembersSpread";
 
     /** No member reports a warning. The condition is present only as long as it is False. */

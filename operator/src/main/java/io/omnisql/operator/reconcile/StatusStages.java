@@ -17,6 +17,7 @@ import io.omnisql.operator.plan.status.MonitoringStatus;
 import io.omnisql.operator.plan.status.NameConflict;
 import io.omnisql.operator.plan.status.ObstacleStatus;
 import io.omnisql.operator.plan.status.Obstacles;
+import io.omnisql.operator.plan.status.OverloadStatus;
 import io.omnisql.operator.plan.status.Placement;
 import io.omnisql.operator.plan.status.PrimaryStatus;
 import io.omnisql.operator.plan.status.SpecWarnings;
@@ -53,7 +54,7 @@ record StatusStages(
         var status = beforeImport();
         status = imported == null ? status : imported.in(status, context);
         status = backup == null ? status : BackupStatus.in(status, backup, planned.backups(), context);
-        status = withWarnings(withResources(status));
+        status = withOverload(withWarnings(withResources(status)));
         status = placement.in(status, planned.observation().view(), context);
         var refusal = outcome.refusal();
         status = refusal == null ? status : FailureStatus.in(status, context, refusal.reason(), refusal.message());
@@ -67,6 +68,13 @@ record StatusStages(
                         PodView::name,
                         pod -> observation.readinessOf(pod.ordinal()).warnings()));
         return WarningStatus.in(status, warnings, context);
+    }
+
+    private OmniSqlClusterStatus withOverload(OmniSqlClusterStatus status) {
+        var observation = planned.observation();
+        var nodes = observation.view().pods().stream()
+                .collect(Collectors.toMap(PodView::name, pod -> observation.readinessOf(pod.ordinal())));
+        return OverloadStatus.in(status, nodes, context);
     }
 
     private OmniSqlClusterStatus withResources(OmniSqlClusterStatus before) {

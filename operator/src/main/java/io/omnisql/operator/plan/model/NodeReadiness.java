@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param standby null unless the node is a standby cluster
  * @param lacksLeader it is unready only because it reaches no leader with a majority
  * @param warnings conditions that need a person, as sentences
+ * @param isOverloaded it lacks processor time
+ * @param recentElections the elections and handovers that it has seen in the last ten minutes
  */
 public record NodeReadiness(
         Engine engine,
@@ -20,16 +22,18 @@ public record NodeReadiness(
         @Nullable DiskSpace space,
         @Nullable StandbyView standby,
         boolean lacksLeader,
-        List<String> warnings) {
+        List<String> warnings,
+        boolean isOverloaded,
+        int recentElections) {
 
-    /** A node that does not report a missing leader or a warning. */
+    /** A node that does not report a missing leader, a warning or an overload. */
     public NodeReadiness(
             Engine engine,
             @Nullable String problem,
             boolean takesWrites,
             @Nullable DiskSpace space,
             @Nullable StandbyView standby) {
-        this(engine, problem, takesWrites, space, standby, false, List.of());
+        this(engine, problem, takesWrites, space, standby, false, List.of(), false, 0);
     }
     /** A node that was not asked, does not answer, or has not started far enough to tell. */
     public static final NodeReadiness UNKNOWN = new NodeReadiness(Engine.UNKNOWN, null, false, null, null);

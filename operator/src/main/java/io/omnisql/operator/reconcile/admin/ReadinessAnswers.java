@@ -29,7 +29,9 @@ public final class ReadinessAnswers {
                 answer.waitsForLeader(),
                 answer.warnings().stream()
                         .map(warning -> shortened(warning.message()))
-                        .toList());
+                        .toList(),
+                answer.isOverloaded(),
+                answer.recentElections());
     }
 
     private static String shortened(String text) {

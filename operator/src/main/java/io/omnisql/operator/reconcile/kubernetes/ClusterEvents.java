@@ -144,7 +144,12 @@ public final class ClusterEvents {
                 .flatMap(type -> Stream.ofNullable(change.isFalseForAnotherReason(type)))
                 .filter(condition -> Obstacle.Reason.isOne(condition.reason()))
                 .forEach(condition -> warning(cluster, condition.reason(), condition.message()));
-        Stream.of(Condition.VOLUMES_READY, Condition.MEMORY_SUFFICIENT, Condition.SPEC_PLAUSIBLE)
+        Stream.of(
+                        Condition.VOLUMES_READY,
+                        Condition.MEMORY_SUFFICIENT,
+                        Condition.CPU_SUFFICIENT,
+                        Condition.LEADER_STABLE,
+                        Condition.SPEC_PLAUSIBLE)
                 .flatMap(type -> Stream.ofNullable(change.isFalseForAnotherReason(type)))
                 .filter(condition -> !condition.reason().equals(VolumeStatus.RESIZING))
                 .forEach(condition -> warning(cluster, condition.reason(), condition.message()));
