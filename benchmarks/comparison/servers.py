@@ -25,6 +25,7 @@ RIVALS = {
     "pooler": "the baseline behind PgBouncer in transaction mode, with 20 backends",
     "single": "one PostgreSQL without standbys",
     "follower": "a follower of the same cluster",
+    "uncounted": "the leader, in a database whose statements pg_stat_statements does not count",
     "other-leader": "the leader of a second cluster, see --other-checkout and --other-setting",
     "other-follower": "a follower of that cluster",
     "none": "no rival: each system is compared with itself",
@@ -84,7 +85,7 @@ class Servers:
             return self.endpoint("follower").with_environment(PGOPTIONS=f"-c omnisql.read_level={name.removeprefix('read-')}")
         password = self._facts["password"]
         environment = {**os.environ, "PATH": self._facts["path"], "PGPASSWORD": password}
-        server = "leader" if name in SYSTEMS else "single" if name == "single" else "baseline"
+        server = "leader" if name in SYSTEMS else name if name in ("single", "uncounted") else "baseline"
         endpoint = Endpoint(self._facts[server], self._facts[name], environment)
         return endpoint.with_environment(PGAPPNAME=password) if name == "relay" else endpoint
 

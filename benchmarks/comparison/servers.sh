@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs a cluster and further parts for compare.py. Prints lines of name and value, and an empty line when all is ready. When its input ends, it
 # prints the largest peak memory of a node in MiB, and stops everything. Fails if the leader has changed.
-# Usage: servers.sh CHECKOUT PORT_OFFSET [slow-flushes|baseline|single|pgbouncer|pooler|haproxy|relay|gateway]...
+# Usage: servers.sh CHECKOUT PORT_OFFSET [slow-flushes|baseline|single|pgbouncer|pooler|haproxy|relay|gateway|uncounted]...
 set -euo pipefail
 
 port_offset=$2
@@ -54,6 +54,13 @@ start_relay() {
 }
 
 ! wants pooler || parts+="pgbouncer "
+# create_uncounted NODE: only a superuser can turn the counting off for one database.
+create_uncounted() {
+  local file=$work/cluster/node-$1/postgresql/pgdata/postmaster.pid
+  sql -h "$(sed -n 5p "$file")" -p "$(sed -n 4p "$file")" -U omnisql_system postgres -c 'CREATE DATABASE uncounted OWNER app' \
+    -c 'ALTER DATABASE uncounted SET pg_stat_statements.track = none' -c 'ALTER DATABASE uncounted SET compute_query_id = off'
+}
+
 for program in pgbouncer haproxy; do
   ! wants $program || command -v $program >/dev/null || fail "$program is needed (Debian: apt-get install $program)"
 done
@@ -66,6 +73,10 @@ announce leader "$(address "$leader")"
 echo "leader-processes $(find "$work/cluster/node-$leader" \( -name node.pid -o -name postmaster.pid \) -exec head -qn 1 {} + | xargs)"
 announce follower "$(address $((leader % 3 + 1)))"
 ! wants gateway || announce gateway "$(address gateway)"
+if wants uncounted; then
+  create_uncounted "$leader"
+  announce uncounted "$(address "$leader" | sed 's,/omnisql,/uncounted,')"
+fi
 if wants baseline; then
   start_primary_with_standbys "$port" >&2
   announce baseline "$(plain_address "$port")"
