@@ -51,8 +51,8 @@ install -d -m 0700 -o omnisql -g omnisql /var/lib/omnisql
 if [ ! -d "/opt/omnisql/$release" ]; then
   rm -rf "/opt/omnisql/$release.new"
   mkdir -p "/opt/omnisql/$release.new"
-  # Java uses the command line's cache only with jars that have kept their times.
-  cp -r --preserve=timestamps "$package/bin" "$package/lib" "/opt/omnisql/$release.new/"
+  # Java uses the command line's cache only with jars that have kept their times. The installed command needs the installer to join again.
+  cp -r --preserve=timestamps "$package"/{bin,lib,release,install.sh,omnisql-node.service,omnisql-journald.conf} "/opt/omnisql/$release.new/"
   chmod -R a+rX "/opt/omnisql/$release.new"
   mv "/opt/omnisql/$release.new" "/opt/omnisql/$release"
 fi
