@@ -42,6 +42,7 @@ final class DrainCommand implements Runnable {
                 node.admin().membership().leads()
                         ? node.name()
                                 + " has no clients, but still leads: no other member has taken over. Writes stop if you stop it."
+                                + " If it still runs a checkpoint, or a member rewinds from it, the handover follows after that."
                         : node.name() + " is drained and can be stopped.");
     }
 

@@ -223,14 +223,14 @@ final class BallotLeaderElection {
         return !hasExpired;
     }
 
-    /** Whether more than silence speaks against the leader: its link is broken, or it has given its ballot up. */
+    /** Whether more than silence speaks against the leader: its link is broken, or it has given up its ballot or its quorum. */
     private boolean isLeaderGone() {
         int member = members.leaderOf(leader);
         if (member < 0 || member == members.self()) {
             return !leader.equals(own);
         }
         HeartbeatReply reply = replies[member];
-        return isLinkDown[member] || (reply != null && !reply.ballot().equals(leader));
+        return isLinkDown[member] || (reply != null && !(reply.ballot().equals(leader) && reply.happy()));
     }
 
     private boolean isLeaderProven(boolean isAccepting) {

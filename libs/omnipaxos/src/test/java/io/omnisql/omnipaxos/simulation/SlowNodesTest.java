@@ -106,6 +106,19 @@ class SlowNodesTest {
         assertThat(group.ticksUntilKilledLeaderIsReplaced()).isLessThanOrEqualTo(FAILOVER_TICKS_MAX);
     }
 
+    @ParameterizedTest(name = "-Dseed={0}")
+    @MethodSource("seeds")
+    void overloadedFollowerDoesNotWaitForALeaderThatHasGivenUpItsQuorum(long seed) {
+        Group group = new Group(seed, 5);
+        group.setOverloaded(true);
+        NodeId lost = group.leader();
+        long hub = lost.value() % 5 + 1;
+
+        group.cluster.cutAllBut((one, other) -> one == hub || other == hub);
+
+        assertThat(group.ticksUntilOtherLeads(lost)).isLessThanOrEqualTo(10 * TIMEOUT_TICKS + 2 * FAILOVER_TICKS_MAX);
+    }
+
     private static final class Group {
         private final SplittableRandom random;
         private final SimulatedCluster cluster;

@@ -62,7 +62,8 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
         return Reply.unavailable(
                 "not_handed_over",
                 "no member with a usable PostgreSQL took over the leadership within " + timeout.toSeconds()
-                        + " s; if the leader still runs a checkpoint, the handover follows after it, or at once if you ask for an immediate one");
+                        + " s; if the leader still runs a checkpoint, or a member still rewinds from it, the handover follows after that."
+                        + " An immediate one does not wait, and costs such a member a snapshot");
     }
 
     private boolean isReached(Status status, @Nullable NodeId before, @Nullable NodeId to) {

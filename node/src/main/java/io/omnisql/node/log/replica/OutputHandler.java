@@ -35,6 +35,7 @@ final class OutputHandler {
     private final Set<NodeId> catchingUp = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Long snapshotReportedNanos;
     private long decidedIndex;
+    private long appendNanos;
 
     OutputHandler(ReplicaLoop.Parts parts, MessageCoalescer coalescer, Executor blocking) {
         this.coalescer = coalescer;
@@ -46,11 +47,20 @@ final class OutputHandler {
         this.blocking = blocking;
     }
 
+    /** The time since the last call that appends have taken. They wait while the disk is far behind. */
+    long takeAppendNanos() {
+        long taken = appendNanos;
+        appendNanos = 0;
+        return taken;
+    }
+
     void handle(Output output) {
         send(output.immediate());
         if (!output.writes().isEmpty() || !output.afterDurable().isEmpty()) {
             waiting.add(new Waiting(output.token(), output.afterDurable(), decidedIndex));
+            long before = System.nanoTime();
             log.append(output.token(), output.writes());
+            appendNanos += System.nanoTime() - before;
         }
         if (!output.decided().isEmpty()) {
             decidedIndex = output.decidedFrom() + output.decided().size();

@@ -12,7 +12,7 @@ final class Overload {
 
     private static final long OVERLOADED_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** So an overload ends at most 30 s after the last delay. */
+    /** So an overload ends at most 30 s after the last delay, and later if small delays go on. */
     private static final long EXCESS_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
     /** A single pause, such as that of a suspended machine, is no overload however long it is. */

@@ -251,7 +251,8 @@ final class StepExecutor implements Runnable {
         if (!ticker.takeDue(now)) {
             return;
         }
-        if (overload.ticked(dueNanos, now)) {
+        long forDisk = Math.min(handler.takeAppendNanos(), Math.max(0, now - dueNanos)); // No lack of processor time.
+        if (overload.ticked(dueNanos + forDisk, now)) {
             parts.core().setOverloaded(overload.isPresent());
             if (overload.isPresent()) {
                 LOG.warn(

@@ -20,7 +20,7 @@ public final class LeaderContact {
 
     private static final Duration PATIENCE_MIN = Duration.ofSeconds(8);
 
-    /** Twice as many as the replacement of a silent leader takes. */
+    /** Twice as many as the replacement of a silent leader takes, unless the timeout has adapted. */
     private static final int ELECTION_TIMEOUTS = 6;
 
     private final long patienceNanos;

@@ -346,9 +346,10 @@ public final class RoleMachine {
                 || log.successor(null).isPresent();
     }
 
+    /** The preparation comes last, because its checkpoint must be recent. */
     private boolean mayShutDown(long now) {
-        return database.prepareShutdown()
-                && (!database.servesRewind() || now - withoutHandOverNanos >= REWIND_NANOS_MAX);
+        return (!database.servesRewind() || now - withoutHandOverNanos >= REWIND_NANOS_MAX)
+                && database.prepareShutdown();
     }
 
     /** The primary's last WAL is decided before it leaves, so it can rejoin without a rewind. */

@@ -14,7 +14,7 @@ public final class OverloadStatus {
     private static final int FREQUENT_ELECTIONS = 5;
 
     private static final String MORE_CPU =
-            "Raise spec.resources.node.cpu, or move other work off the machine. See docs/troubleshooting.md#a-busy-machine";
+            "Raise spec.resources.node.cpu and postgres.cpu, or move other work off the machine. See docs/troubleshooting.md#a-busy-machine";
 
     private OverloadStatus() {}
 
@@ -22,7 +22,8 @@ public final class OverloadStatus {
     public static OmniSqlClusterStatus in(
             OmniSqlClusterStatus before, Map<String, NodeReadiness> nodes, StatusContext context) {
         List<String> overloaded = nodes.entrySet().stream()
-                .filter(node -> node.getValue().isOverloaded())
+                .filter(node ->
+                        node.getValue().isOverloaded() || wasOverloaded(node.getKey(), node.getValue(), context))
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
@@ -49,5 +50,14 @@ public final class OverloadStatus {
                 overloaded.isEmpty() ? "FrequentElections" : "NodeOverloaded",
                 "there were at least %d elections or handovers in ten minutes%s"
                         .formatted(FREQUENT_ELECTIONS, advice)));
+    }
+
+    /** A starved node may answer too late. Its pod then stays in the condition. */
+    private static boolean wasOverloaded(String pod, NodeReadiness now, StatusContext context) {
+        return now.equals(NodeReadiness.UNKNOWN)
+                && context.previous()
+                        .condition(Condition.CPU_SUFFICIENT)
+                        .filter(earlier -> earlier.message().contains(" " + pod + ","))
+                        .isPresent();
     }
 }

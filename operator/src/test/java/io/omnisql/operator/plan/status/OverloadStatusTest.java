@@ -45,6 +45,21 @@ class OverloadStatusTest {
     }
 
     @Test
+    void overloadedNodeThatDoesNotAnswerKeepsTheCondition() throws IOException {
+        var before = status("overloaded: true", "postgres: true");
+        var context = new StatusContext(
+                1, "", new OmniSqlClusterStatus.Connection("db", 5432, "omnisql", "db-app"), before, Instant.EPOCH);
+        var empty = OmniSqlClusterStatus.empty();
+
+        assertThat(OverloadStatus.in(empty, Map.of("db-0", NodeReadiness.UNKNOWN), context)
+                        .conditionsOrNone())
+                .isEqualTo(before.conditionsOrNone());
+        assertThat(OverloadStatus.in(empty, Map.of("db-1", NodeReadiness.UNKNOWN), context)
+                        .conditionsOrNone())
+                .isEmpty();
+    }
+
+    @Test
     void messagesNameThePodsAndTheRemedy() throws IOException {
         assertThat(status("overloaded: true", "overloaded: true, recentElections: 5")
                         .conditionsOrNone())
