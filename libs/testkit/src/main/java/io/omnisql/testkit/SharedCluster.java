@@ -25,7 +25,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class SharedCluster implements BeforeAllCallback {
     /** 5 s, so that a busy machine does not change the leader during a test. */
-    private static final Map<String, String> SETTINGS = Map.of("OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS", "100");
+    private static final Map<String, String> SETTINGS = Map.of(
+            "OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS",
+            "100",
+            "OMNISQL_POSTGRES_PARAMETERS_PG_STAT_STATEMENTS_TRACK",
+            "top");
 
     private static final String ADDED_DATABASES = """
             SELECT quote_ident(datname) FROM pg_database

@@ -38,6 +38,7 @@ record ServerSettings(
     private static final String SLOTS = "max_replication_slots";
     private static final String SLOTS_DEFAULT = "10";
     private static final String ORIGINS = "max_active_replication_origins";
+    private static final String TRACK = "pg_stat_statements.track";
     private static final String TUNING_FILE = "commit-delay.conf";
 
     /** Checkpoints remove no WAL, and subscriptions confirm no rows unless their publisher demands an answer. */
@@ -155,11 +156,17 @@ record ServerSettings(
         values.put("default_text_search_config", "pg_catalog.english");
     }
 
-    /** An administrator who lists the library gets PostgreSQL's defaults instead. */
-    private static void putStatementCounters(Map<String, String> values) {
+    /**
+     * Counting slows short writes, so the library waits until one parameter turns it on, which needs no restart. An administrator who
+     * lists the library gets PostgreSQL's defaults instead.
+     */
+    private void putStatementCounters(Map<String, String> values) {
+        boolean counts = !chosen.getOrDefault(TRACK, "none").equalsIgnoreCase("none");
         values.put(PostgresParameters.LIBRARIES, STATEMENT_COUNTERS);
+        values.put(TRACK, "none");
         values.put("pg_stat_statements.track_utility", "off"); // It would keep the password of CREATE ROLE.
-        values.put("compute_query_id", "regress"); // Like auto, but the output of EXPLAIN VERBOSE stays the same.
+        // The value regress is like auto, but the output of EXPLAIN VERBOSE stays the same.
+        values.put("compute_query_id", counts ? "regress" : "off");
     }
 
     private void putReplication(Map<String, String> values) {

@@ -116,7 +116,7 @@ class ServerParametersTest {
     }
 
     @Test
-    void statementsAreCountedWithoutPasswordsUnlessTheAdministratorListsTheLibraries() throws IOException {
+    void statementsAreCountedOnRequestAndWithoutPasswordsUnlessTheAdministratorListsTheLibraries() throws IOException {
         assertThat(show("shared_preload_libraries")).isEqualTo("pg_stat_statements");
         assertThat(show("pg_stat_statements.track_utility")).isEqualTo("off");
 
@@ -124,6 +124,12 @@ class ServerParametersTest {
                 TestPostgres.VERSION, postgres.server().files(), postgres.folder(), 1, false, false, true, Map.of());
         var withoutContrib = new ServerSettings(
                 usual.version(), usual.files(), usual.socketFolder(), 1, false, false, false, Map.of());
+        assertThat(usual.values())
+                .containsEntry("pg_stat_statements.track", "none")
+                .containsEntry("compute_query_id", "off");
+        assertThat(usual.with(Map.of("pg_stat_statements.track", "top")).values())
+                .containsEntry("pg_stat_statements.track", "top")
+                .containsEntry("compute_query_id", "regress");
         assertThat(usual.with(Map.of("shared_preload_libraries", "")).text(Map.of()))
                 .doesNotContain("pg_stat_statements");
         assertThat(withoutContrib.text(Map.of())).doesNotContain("pg_stat_statements");

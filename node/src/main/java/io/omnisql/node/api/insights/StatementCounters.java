@@ -29,7 +29,8 @@ final class StatementCounters {
             "The functions that read pg_stat_statements are missing. The leader creates them at the first use"
                     + " of Insights, if it has loaded the library and accepts writes. For a standby cluster, use Insights once at its source.";
     private static final String TURNED_OFF =
-            "Statements are not counted, because pg_stat_statements.track is none or compute_query_id is off. Remove that parameter.";
+            "Statements are not counted. Set the parameter pg_stat_statements.track to top, and remove compute_query_id if you have set it."
+                    + " That needs no restart.";
     private static final String DISCARDING =
             "Rarely used statements were discarded, so their sums are too low. Raise pg_stat_statements.max.";
 

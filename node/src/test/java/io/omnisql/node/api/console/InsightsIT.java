@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Insights through the console of a follower and the admin API, in a cluster with the default parameters. */
+/** Insights through the console of a follower and the admin API, in a cluster that counts its statements. */
 @Tag("long")
 class InsightsIT {
     @RegisterExtension
