@@ -7,6 +7,8 @@ set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"
+# shellcheck source=terraform/check/provider.sh
+. terraform/check/provider.sh
 started=$SECONDS
 
 fail() {
@@ -30,25 +32,6 @@ trap 'wait; rm -rf "$work"' EXIT
 # Neither the user's own configuration nor a question for newer versions.
 export TF_CLI_CONFIG_FILE=$work/terraformrc TF_IN_AUTOMATION=1 CHECKPOINT_DISABLE=1
 : >"$TF_CLI_CONFIG_FILE"
-
-# ---- the schema, as a provider in a mirror of its own: terraform takes it for the real one
-
-build_provider() {
-  local version platform folder
-  version=$(python3 -c 'import json, sys; print(json.load(open(sys.argv[1]))["provider_version"])' terraform/check/provider/google-schema.json)
-  platform=$(go env GOOS)_$(go env GOARCH)
-  folder=$work/mirror/registry.terraform.io/hashicorp/google/$version/$platform
-  mkdir -p "$folder"
-  (cd terraform/check/provider && go vet -trimpath . && go build -trimpath -o "$folder/terraform-provider-google_v$version" .)
-  cat >"$work/terraformrc" <<TEXT
-disable_checkpoint = true
-provider_installation {
-  filesystem_mirror {
-    path = "$work/mirror"
-  }
-}
-TEXT
-}
 
 # Away from the project's folder, so that it stays clean.
 copy_to() {
@@ -118,11 +101,12 @@ step "format"
 terraform fmt -check -recursive terraform || fail "terraform fmt -recursive terraform would change these files"
 
 step "provider's schema"
-build_provider
+(cd terraform/check/provider && go vet -trimpath .)
+install_provider "$work"
 copy_to "$work/copy"
 
 unit_tests() { (cd gcp/check && OMNISQL_CHECK_TERRAFORMRC=$TF_CLI_CONFIG_FILE python3 -B -m unittest "$@"); }
-unit_tests test_environments test_gcloud_sdk test_machines test_release_images >"$work/scripts.log" 2>&1 &
+unit_tests test_environments test_gcloud_sdk test_machines test_release_images test_release_state >"$work/scripts.log" 2>&1 &
 script_tests=$!
 
 step "validation and tests"
