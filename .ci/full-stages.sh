@@ -27,6 +27,16 @@ stage_operator_soak() {
   ./run-tests.sh java -DskipUnitTests=true -Dit.test=OperatorSoakIT -Dsoak.minutes=30
 }
 
+# Five members of prod take five machines, and an upgrade of the machines adds one.
+stage_rehearsal() {
+  install_api_server # For kubectl.
+  if [ -x "$lab" ] && timeout 1800 "$lab" up 6; then
+    OMNISQL_E2E_SHARED_FOLDER=$lab_shared_folder on_kubelab timeout 1h ./run-tests.sh e2e --all -Dit.test=RehearsalIT
+  else
+    ./run-tests.sh e2e --all -Dit.test=RehearsalIT
+  fi
+}
+
 # As on a machine that has only Docker: Testcontainers starts the Kubernetes.
 in_container() {
   # Of Testcontainers' own two images neither can be pulled: one is done without, the other may be any that has a shell.

@@ -142,6 +142,11 @@ public final class ClusterResource {
                 .orElse("Unknown");
     }
 
+    /** Whether the condition is present and False. */
+    public boolean isFalse(String type) {
+        return condition(type, "status").equals("False");
+    }
+
     /** Returns when the field of the condition has this value. */
     public void awaitCondition(String type, String field, String value) {
         Awaitility.await()

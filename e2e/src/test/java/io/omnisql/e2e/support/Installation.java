@@ -82,6 +82,12 @@ public final class Installation implements AutoCloseable {
         return installation;
     }
 
+    /** The sample with three nodes, which somebody else applies in this namespace. */
+    static Installation in(Kubernetes kubernetes, String namespace) {
+        Sample sample = Sample.THREE_NODES;
+        return new Installation(kubernetes.client(), kubernetes.images(), namespace, sample, sample.cluster());
+    }
+
     /** Another cluster in this namespace. Do not close it. */
     public Installation beside(String name) {
         return new Installation(client, images, namespace, sample, name);

@@ -1,9 +1,12 @@
 package io.omnisql.e2e.support;
 
+import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
@@ -54,6 +57,30 @@ public final class OnKubernetes implements BeforeAllCallback, AfterTestExecution
     /** Installs a manifest with the cluster {@code orders} in a new namespace. The caller closes the installation. */
     public Installation install(String manifest) {
         return Installation.of(kubernetes(), Sample.THREE_NODES, manifest);
+    }
+
+    /** The cluster {@code orders} that a script creates in this namespace. The caller closes the installation. */
+    public Installation in(String namespace) {
+        return Installation.in(kubernetes(), namespace);
+    }
+
+    /** Loads the images of the node and of PostgreSQL as {@code REPOSITORY/node:TAG} and {@code REPOSITORY/postgres:TAG}. */
+    public void loadAs(String repository, String... tags) throws IOException, InterruptedException {
+        Images images = kubernetes().images();
+        List<String> names = new ArrayList<>();
+        for (String tag : tags) {
+            for (var image :
+                    Map.of("node", images.node(), "postgres", images.postgres()).entrySet()) {
+                names.add("%s/%s:%s".formatted(repository, image.getKey(), tag));
+                Commands.run(List.of("docker", "tag", image.getValue(), names.getLast()));
+            }
+        }
+        kubernetes().load(names);
+    }
+
+    /** The client of the cluster. Do not close it. */
+    public KubernetesClient client() {
+        return kubernetes().client();
     }
 
     /** Builds and loads the image for {@link Minio#start}. Skips the test if this is not possible. */

@@ -16,7 +16,8 @@ public final class PsqlPod {
 
     private final ContainerResource pod;
 
-    PsqlPod(ContainerResource pod) {
+    /** Runs its commands in this container. */
+    public PsqlPod(ContainerResource pod) {
         this.pod = pod;
     }
 

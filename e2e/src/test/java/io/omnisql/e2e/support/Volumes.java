@@ -68,6 +68,11 @@ public final class Volumes {
                 .untilAsserted(() -> assertThat(sizes().values()).containsOnly(new Quantity(size)));
     }
 
+    /** Whether all volumes have this size. */
+    public boolean haveSize(String size) {
+        return sizes().values().stream().allMatch(new Quantity(size)::equals);
+    }
+
     /** Whether the storage class supports volume expansion. */
     public boolean canGrow() {
         String storageClass = claims().getFirst().getSpec().getStorageClassName();
