@@ -92,8 +92,9 @@ public final class RepairPlan {
     }
 
     private static Optional<Action> volume(ClusterView view, ClaimView claim) {
-        boolean stuck =
-                view.pod(claim.ordinal()).filter(found -> isStuck(view, found)).isPresent();
+        boolean stuck = view.pod(claim.ordinal())
+                .filter(found -> isStuck(view, found) && canPlaceTemplateOf(view, found))
+                .isPresent();
         // A new claim is not the reason why its pod is not scheduled: Kubernetes creates a new claim after the old one
         // is deleted.
         boolean given =
@@ -124,6 +125,12 @@ public final class RepairPlan {
                 && !pod.ready()
                 && (!pod.placed() || pod.terminating())
                 && view.isOlderThan(pod, view.wanted().replaceAfter());
+    }
+
+    /** Otherwise the template may be why no machine takes the pod, as after a mistake in an affinity, and the volume is intact. */
+    private static boolean canPlaceTemplateOf(ClusterView view, PodView pod) {
+        return view.pods().stream()
+                .anyMatch(any -> any.placed() && any.revision().equals(pod.revision()));
     }
 
     private static boolean othersHaveQuorum(ClusterView view, int ordinal) {

@@ -39,6 +39,16 @@ class LostMachineTest {
         assertThat(NextStep.of(view)).isInstanceOf(Action.DeleteClaim.class);
     }
 
+    @Test
+    void volumeIsKeptWhileNoMachineHasTakenAPodOfTheSameTemplate() {
+        var view = ClusterViews.change(
+                withoutPlace(Instant.EPOCH),
+                1,
+                pod -> new PodView(1, "db-1", "pod-1b", "r2", false, false, false, Instant.EPOCH, null));
+
+        assertThat(RepairPlan.volumes(view)).isEmpty();
+    }
+
     /** Its copy differs from that of the only other member, so it waits for a third. */
     private static ClusterView withOpenVote(ClusterView view, int ordinal) {
         return ClusterViews.unready(view, ordinal, "r1", Instant.EPOCH, answer -> answer);
