@@ -88,8 +88,14 @@ class DeployTest(unittest.TestCase):
         self.deploy("2")
         self.assertEqual("8Gi", self.spec()["resources"]["postgres"]["memory"])
 
-    def test_an_image_of_the_user_is_neither_replaced_nor_taken_for_an_upgrade(self):
-        self.patch(images={"postgres": "registry.example/own/postgres:1"})
+    def test_the_users_image_of_postgresql_stays_while_the_node_is_upgraded(self):
+        self.patch(images={"postgres": "registry.example/own/postgis:1"})
+        self.assertIn('spec.images.postgres stays "registry.example/own/postgis:1"', self.deploy("2").stderr)
+        self.assertEqual("registry.example/own/postgis:1", self.spec()["images"]["postgres"])
+        self.assertEqual("registry.example/omnisql/node:2", self.spec()["images"]["node"])
+
+    def test_a_node_image_of_the_user_is_neither_replaced_nor_taken_for_an_upgrade(self):
+        self.patch(images={"node": "registry.example/own/node:1"})
         before = self.spec()
-        self.assertIn(".spec.images.postgres", self.deploy("2", succeeds=False).stderr)
+        self.assertIn(".spec.images.node", self.deploy("2", succeeds=False).stderr)
         self.assertEqual(before, self.spec())

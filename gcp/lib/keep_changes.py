@@ -12,7 +12,8 @@ from typing import Any
 Object = dict[str, Any]
 
 # The options of deploy.sh set these. A conflict there must fail, or the script would report an upgrade that it has not made.
-FROM_OPTIONS = ("spec.images", "spec.backup.store", "spec.serviceAccount")
+# The image of PostgreSQL is not among them, because another one has the user's extensions or major version.
+FROM_OPTIONS = ("spec.images.node", "spec.backup.store", "spec.serviceAccount")
 OUR_MANAGER = ("kubectl", "Apply")
 TIMEOUT_SECONDS = 120
 

@@ -10,6 +10,8 @@ patches:
       kind: OmniSqlCluster
       metadata: {name: any}
       spec:
+        resources:
+          node: {cpu: 250m}
         storage:
           size: 10Gi
           storageClassName: omnisql-balanced
