@@ -70,7 +70,7 @@ root=$1
 start_cluster </dev/null
 leader=$(node_of_role leader)
 announce leader "$(address "$leader")"
-echo "leader-processes $(find "$work/cluster/node-$leader" \( -name node.pid -o -name postmaster.pid \) -exec head -qn 1 {} + | xargs)"
+echo "leader-processes $(find "$work/cluster/node-$leader" \( -name node.pid -o -name postmaster.pid \) -exec head -qn 1 {} + | paste -sd ' ')"
 announce follower "$(address $((leader % 3 + 1)))"
 ! wants gateway || announce gateway "$(address gateway)"
 if wants uncounted; then

@@ -14,6 +14,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -99,6 +100,7 @@ class RehearsalIT {
             deploy("1");
             awaitMembers("installed", 3);
             assertThat(gke.machineCount()).isEqualTo(3);
+            assertThat(cluster.pods()).map(cluster.nodes()::machine).doesNotHaveDuplicates();
             assertThat(cluster.nodes().psql("orders-0").query("SELECT version()"))
                     .startsWith("PostgreSQL");
         }
@@ -163,6 +165,16 @@ class RehearsalIT {
             assertThat(cluster.resource().isFalse("MembersSpread"))
                     .as("one machine or zone has a majority")
                     .isNotEqualTo(promises.spread());
+            if (promises.spread()) {
+                assertThat(cluster.pods().stream().collect(Collectors.groupingBy(this::zoneOf, Collectors.counting())))
+                        .as("members in each zone")
+                        .allSatisfy((_, count) -> assertThat(count).isLessThanOrEqualTo(members / 2));
+            }
+        }
+
+        private String zoneOf(String pod) {
+            var machine = KUBERNETES.client().nodes().withName(cluster.nodes().machine(pod));
+            return machine.require().getMetadata().getLabels().get("topology.kubernetes.io/zone");
         }
     }
 }

@@ -53,7 +53,7 @@ final class Autoscaler {
     private void placeOneOf(List<Pod> pending) throws IOException, InterruptedException {
         List<NodePool> growing = pools.stream()
                 .filter(pool -> fleet.sizeOf(pool) < pool.max())
-                .sorted(Comparator.comparingLong(fleet::sizeOf))
+                .sorted(Comparator.comparingLong(fleet::sizeOf).reversed()) // Only the pods' own rules may spread them.
                 .toList();
         Pod first = pending.getFirst();
         String reasons = reasons(first);
