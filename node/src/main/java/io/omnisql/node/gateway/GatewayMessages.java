@@ -33,7 +33,9 @@ final class GatewayMessages {
         /** A client's cancel key. A member passes it to its other gateways, and answers when they have handled it. */
         CANCEL(3),
         /** Member to gateway: asks for its {@link Sessions}. */
-        SESSIONS(4);
+        SESSIONS(4),
+        /** Gateway to member: an {@link Await}. The answer is a {@link Shown}. */
+        AWAIT(5);
 
         private final byte code;
 
@@ -69,6 +71,7 @@ final class GatewayMessages {
      * @param nowMillis the {@code now} of the cluster's time, since 1970
      * @param reachedMillis its {@code reached}
      * @param refusal why the member serves no gateway; usually null
+     * @param offer what it can do for reads
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Report(
@@ -79,7 +82,45 @@ final class GatewayMessages {
             List<String> members,
             long nowMillis,
             long reachedMillis,
-            @Nullable String refusal) {}
+            @Nullable String refusal,
+            @Nullable Offer offer) {}
+
+    /**
+     * A member's PostgreSQL as a server for reads.
+     *
+     * @param standby the run of its standby; null if it has none
+     * @param shown counts only for a standby
+     * @param takesReads false while the member is draining or has a problem, and for a node without a vote
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Offer(@Nullable UUID standby, Shown shown, boolean takesReads) {}
+
+    /**
+     * Waits until a server shows an index. Fails if the member does not run that server.
+     *
+     * @param term that of the primary, if {@code standby} is null
+     * @param confirms whether the server must also show all writes that were acknowledged before the call
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Await(long term, @Nullable UUID standby, boolean confirms, long index) {
+        static final Duration CONFIRMATION_MAX = Duration.ofSeconds(2);
+        static final Duration INDEX_MAX = Duration.ofMillis(500);
+
+        /** A call may take this many times as long as the member waits. */
+        static final int CALL_FACTOR = 3;
+
+        Duration waitMax() {
+            return confirms ? CONFIRMATION_MAX : INDEX_MAX;
+        }
+
+        Duration callMax() {
+            return waitMax().multipliedBy(CALL_FACTOR);
+        }
+    }
+
+    /** A server shows the entries before this index, and had this version of the catalog afterwards. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Shown(long index, long catalogVersion) {}
 
     /** What a gateway says about itself. Its id is random, and lasts until it stops. */
     @JsonIgnoreProperties(ignoreUnknown = true)

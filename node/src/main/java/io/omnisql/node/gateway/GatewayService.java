@@ -6,6 +6,7 @@ import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.transport.GatewayLink;
+import io.omnisql.node.gateway.GatewayMessages.Await;
 import io.omnisql.node.gateway.GatewayMessages.Bookmark;
 import io.omnisql.node.gateway.GatewayMessages.Kind;
 import io.omnisql.node.gateway.GatewayMessages.Load;
@@ -28,12 +29,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** What a member does for its gateways, apart from their sessions: it reports the term, searches its log, and passes cancel requests on. Thread-safe. */
+/** What a member does for its gateways, apart from their sessions: it reports the term, searches its log, waits for reads, and passes
+ * cancel requests on. Thread-safe. */
 public final class GatewayService {
     private static final Logger LOG = Logger.getLogger(GatewayService.class);
     private static final Duration REPORT_PERIOD = Duration.ofMillis(500);
@@ -44,6 +47,8 @@ public final class GatewayService {
     private final LogSearch search;
     private final Supplier<ClusterMembership> members;
     private final boolean isGroup;
+    private final BooleanSupplier isDraining;
+    private final GatewayReads reads;
     private final Map<GatewayLink, Optional<Load>> gateways = new ConcurrentHashMap<>();
 
     /**
@@ -56,13 +61,16 @@ public final class GatewayService {
             Replicator replicator,
             DurableLog log,
             Supplier<ClusterMembership> members,
-            boolean isGroup) {
+            boolean isGroup,
+            BooleanSupplier isDraining) {
         this.loop = loop;
         this.cluster = cluster;
         this.replicator = replicator;
         this.search = new LogSearch(cluster, replicator.progress(), log::read);
         this.members = members;
         this.isGroup = isGroup;
+        this.isDraining = isDraining;
+        this.reads = new GatewayReads(replicator);
     }
 
     /** Reports until {@code periodic} is closed. */
@@ -121,6 +129,9 @@ public final class GatewayService {
                 yield CompletableFuture.completedFuture(GatewayMessages.NOTHING);
             }
             case SEARCH -> find(request);
+            case AWAIT -> // The wait may end within a step of the protocol.
+                reads.await(Json.read(request, Await.class))
+                        .thenApplyAsync(Json::write, task -> loop.runOnContext(_ -> task.run()));
             case CANCEL -> cancel(from, Json.read(request, CancelKey.class));
             case REPORT, SESSIONS -> throw new IOException("only a gateway takes this call: " + kind);
         };
@@ -172,16 +183,19 @@ public final class GatewayService {
         WalProgress.Stage decided = replicator.progress().decided();
         ClusterTime time = replicator.time();
         ClusterMembership membership = members.get();
+        boolean isMember = membership.member(replicator.self().value()).isPresent();
+        boolean isFit =
+                !isDraining.getAsBoolean() && replicator.report().problem().isEmpty();
         return new Report(
                 replicator.self(),
                 new Bookmark(cluster, decided.index(), decided.point()),
                 replicator.catalogVersion(),
-                replicator.lacksLeader()
-                        || membership.member(replicator.self().value()).isEmpty(),
+                replicator.lacksLeader() || !isMember,
                 membership.members().stream().map(Member::address).toList(),
                 time.now().toEpochMilli(),
                 time.reached().toEpochMilli(),
-                refusal());
+                refusal(),
+                reads.offer(isMember && isFit));
     }
 
     private @Nullable String refusal() {

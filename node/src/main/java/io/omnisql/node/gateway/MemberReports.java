@@ -6,6 +6,7 @@ import io.omnisql.omnipaxos.NodeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,9 +39,20 @@ final class MemberReports {
     /**
      * @param receivedNanos when the report has arrived
      * @param addresses those of the connected nodes that have this log
+     * @param reports the last reports of these nodes
      * @param lacksLeader whether none of them has a leader with a majority
      */
-    record Belief(Report report, long receivedNanos, Map<NodeId, String> addresses, boolean lacksLeader) {}
+    record Belief(
+            Report report,
+            long receivedNanos,
+            Map<NodeId, String> addresses,
+            List<Report> reports,
+            boolean lacksLeader) {
+        /** Equal for beliefs about the same log. */
+        Object log() {
+            return new Received(report, receivedNanos).log();
+        }
+    }
 
     void received(String address, Report report, long nowNanos) {
         if (report.refusal() == null && !report.decided().point().timelines().isEmpty()) {
@@ -67,7 +79,10 @@ final class MemberReports {
                 .filter(entry -> entry.getValue().log().equals(known.log()))
                 .collect(Collectors.toUnmodifiableMap(
                         entry -> entry.getValue().report.member(), Map.Entry::getKey, (one, _) -> one));
-        return new Belief(known.report, known.nanos, addresses, !hasLeader(known.log()));
+        List<Report> reports = addresses.values().stream()
+                .map(address -> Objects.requireNonNull(connected.get(address)).report)
+                .toList();
+        return new Belief(known.report, known.nanos, addresses, reports, !hasLeader(known.log()));
     }
 
     /** The addresses of the members of every log, so that the gateway finds one with a leader. */

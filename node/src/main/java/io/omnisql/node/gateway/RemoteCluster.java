@@ -5,10 +5,12 @@ import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.transport.GatewayDialler;
 import io.omnisql.node.cluster.transport.GatewayLink;
+import io.omnisql.node.gateway.GatewayMessages.Await;
 import io.omnisql.node.gateway.GatewayMessages.Bookmark;
 import io.omnisql.node.gateway.GatewayMessages.Kind;
 import io.omnisql.node.gateway.GatewayMessages.Load;
 import io.omnisql.node.gateway.GatewayMessages.Report;
+import io.omnisql.node.gateway.GatewayMessages.Shown;
 import io.omnisql.node.gateway.MemberReports.Belief;
 import io.omnisql.node.replication.FailureCauses;
 import io.omnisql.node.replication.Primary;
@@ -27,6 +29,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,7 +45,7 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster as the sessions of a gateway see it, from the reports of the members. All requests run on the primary. Thread-safe. */
+/** The cluster as the sessions of a gateway see it, from the reports of the members. Thread-safe. */
 public final class RemoteCluster implements Replication, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(RemoteCluster.class);
 
@@ -73,6 +76,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
     private final GatewayDialler dialler;
     private final MemberLinks links;
     private final LostWrites writes;
+    private final ReadServers readServers = new ReadServers(this::ask, System::nanoTime);
     private final Semaphore cancels = new Semaphore(CANCELS_MAX);
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Belief belief;
@@ -129,6 +133,25 @@ public final class RemoteCluster implements Replication, AutoCloseable {
         return connected().size();
     }
 
+    /** The servers among which it spreads reads. */
+    public ReadServers readServers() {
+        return readServers;
+    }
+
+    private CompletionStage<Shown> ask(NodeId member, Await call) {
+        GatewayDialler.Line line = lineTo(member);
+        if (line == null) {
+            return CompletableFuture.failedStage(new IOException("Node " + member + " is not connected"));
+        }
+        return Kind.AWAIT.send(line.link(), call, call.callMax()).thenApply(answer -> {
+            try {
+                return Json.read(answer, Shown.class);
+            } catch (IOException malformed) {
+                throw new UncheckedIOException(malformed);
+            }
+        });
+    }
+
     /** Why addresses of members cannot be used. */
     public List<String> problems() {
         return links.problems();
@@ -154,6 +177,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
             writes.decided(now.report().decided()); // First, because a session that sees the term may watch a write.
         }
         belief = now;
+        boolean hasLostStandby = readServers.update(now);
         if (!isClosed) {
             links.follow(reports.members());
         }
@@ -163,6 +187,8 @@ public final class RemoteCluster implements Replication, AutoCloseable {
         }
         if (!Objects.equals(before, term)) {
             writes.hurry();
+        }
+        if (hasLostStandby || !Objects.equals(before, term)) {
             listeners.forEach(Runnable::run);
         }
         long index = appliedIndex();
@@ -292,7 +318,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
                 : line.openSession();
     }
 
-    /** The leader itself provides the read level, so only the index needs a wait: the term that is known then has it. */
+    /** The leader or {@link ReadServers} provides the read level, so only the index needs a wait: the term that is known then has it. */
     @Override
     public CompletionStage<ReadGrant> awaitRead(ReadRequest request) {
         long index = appliedIndex();
@@ -406,7 +432,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
                             .thenApplyAsync(
                                     sessions -> Json.write(new GatewayMessages.Sessions(sessions, List.of())),
                                     Thread::startVirtualThread);
-                case REFRESH, SEARCH -> throw new IOException("a gateway has no log");
+                case REFRESH, SEARCH, AWAIT -> throw new IOException("a gateway has no log");
             };
         }
 

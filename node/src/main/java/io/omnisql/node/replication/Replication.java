@@ -83,6 +83,11 @@ public interface Replication {
      */
     long appliedIndex();
 
+    /** An index that covers all that this node's standby may show. It can be ahead of {@link #appliedIndex}, which follows the replay. */
+    default long decidedIndex() {
+        return appliedIndex();
+    }
+
     /** While one run of this node's PostgreSQL has the same version, no decided transaction has changed the catalog of any database. */
     long catalogVersion();
 

@@ -42,7 +42,7 @@ final class StandbyReplication implements Replication, FailureCauses {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Standby standby;
 
-    private record Run(UUID id, UnixDomainSocketAddress socketAddress) implements Standby {}
+    private record Run(UUID run, UnixDomainSocketAddress socketAddress) implements Standby {}
 
     StandbyReplication(NodeId self, PostgresServer server, TemporaryFileGuard temporaryFiles) {
         this.self = self;

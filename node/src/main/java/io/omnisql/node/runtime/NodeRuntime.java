@@ -218,7 +218,8 @@ final class NodeRuntime implements AutoCloseable {
                 built.replicator,
                 replication.log(),
                 built.configuration::current,
-                settings.routerSecret() != null);
+                settings.routerSecret() != null,
+                parts.view()::isDraining);
     }
 
     private Components assemble(

@@ -253,8 +253,7 @@ final class Execution {
                     watch,
                     run.settings().timeout());
         }
-        boolean isHere = !(target.server() instanceof Server.OfTerm primary) || primary.isHere();
-        reportRead(run.settings(), isHere ? ReadPlace.HERE : ReadPlace.LEADER);
+        reportRead(run.settings(), ReadPlace.of(target.server()));
         journal.begin(
                 isInBlock(),
                 run.site() == Site.LEADER
@@ -406,7 +405,7 @@ final class Execution {
         }
         journal.received(frame);
         running.exchange.take(
-                target.site() == Site.STANDBY
+                target.server() instanceof Server.OwnStandby
                         ? BackendErrors.explained(frame, target.processId(), replication.failureCauses())
                         : frame);
         if (running.exchange.status() != 0) {

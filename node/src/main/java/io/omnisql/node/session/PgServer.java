@@ -11,6 +11,7 @@ import io.omnisql.node.session.backend.PrimaryQuery;
 import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.leader.PrimarySessions;
 import io.omnisql.node.session.leader.Relay;
+import io.omnisql.node.session.leader.StandbySessions;
 import io.omnisql.node.session.login.ClientTls;
 import io.omnisql.node.session.login.RoleLookup;
 import io.omnisql.node.session.pool.Admission;
@@ -82,6 +83,7 @@ public final class PgServer implements ClientSessions {
     private final Vertx vertx;
     private final Settings settings;
     private final PrimarySessions primary;
+    private final StandbySessions standby;
     private final SessionRegistry registry;
     private final BackendPools pools = new BackendPools();
     private final Shared shared;
@@ -99,6 +101,7 @@ public final class PgServer implements ClientSessions {
         var sockets = new Sockets(vertx, log);
         var admission = new Admission(replication, settings.backendsMax());
         this.primary = new PrimarySessions(replication, sockets, admission);
+        this.standby = new StandbySessions(replication, sockets, admission);
         this.registry = new SessionRegistry(replication.self(), settings.clientConnectionsMax());
         this.shared = new Shared(
                 new Servers(replication, primary, sockets, admission),
@@ -125,6 +128,7 @@ public final class PgServer implements ClientSessions {
 
     private void clusterChanged() {
         primary.clusterChanged();
+        standby.clusterChanged();
         registry.forEach(session -> session.clusterChanged());
     }
 
@@ -171,6 +175,7 @@ public final class PgServer implements ClientSessions {
                 loop,
                 peer,
                 primary,
+                standby,
                 key -> Stages.onLoop(loop, registry.cancel(key).<Void>mapEmpty().toCompletionStage())));
     }
 
@@ -245,12 +250,12 @@ public final class PgServer implements ClientSessions {
     }
 
     /**
-     * Blocks until the transactions that are open at this node's primary now have ended, also those of other nodes' clients. New ones
+     * Blocks until the transactions that are open at this node's PostgreSQL now have ended, also those of other nodes' clients. New ones
      * begin as usual. Returns false if the time is over first.
      */
     public boolean awaitOpenTransactions(Duration timeout) throws InterruptedException {
         var ended = new CountDownLatch(1);
-        var _ = primary.openTransactionsEnded().thenRun(ended::countDown);
+        var _ = primary.openTransactionsEnded().runAfterBoth(standby.openTransactionsEnded(), ended::countDown);
         return ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -307,6 +312,7 @@ public final class PgServer implements ClientSessions {
             var _ = server.close();
         });
         primary.stop();
+        standby.stop();
         shared.servers().sockets().close();
         shared.servers().admission().close();
         guards.roles().close();

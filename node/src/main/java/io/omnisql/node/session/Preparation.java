@@ -3,6 +3,7 @@ package io.omnisql.node.session;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.node.session.backend.ReadPlacement;
 import io.omnisql.node.session.backend.Routines;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
@@ -73,6 +74,7 @@ final class Preparation {
     private final Session session;
     private final SessionState state;
     private final Replication replication;
+    private final ReadPlacement placement;
     private final Request request;
     private final RequestRecovery recovery;
 
@@ -94,6 +96,7 @@ final class Preparation {
         this.session = session;
         this.state = session.state();
         this.replication = session.shared().replication();
+        this.placement = session.targets().placement();
         this.request = request;
         this.recovery = recovery;
     }
@@ -110,7 +113,14 @@ final class Preparation {
                 && request.executed().stream().anyMatch(statement -> statement.kind() == Statement.Kind.BEGIN)) {
             requirePrimary();
         }
-        switch (route(request, block == null ? null : block.site())) {
+        if (placement.isRemote() && request.mentions(Trait.SESSIONS_VIEW)) {
+            requirePrimary(); // A standby may still lack the view.
+        }
+        Route route = route(request, block == null ? null : block.site());
+        if (block == null && placement.review(route, session.targets(), state)) {
+            route = route(request, null);
+        }
+        switch (route) {
             case Route.Refuse(SqlError error) -> attempt.complete(new Refused(error));
             case Route.Wait(ClientSettings settings) -> awaitServer(settings);
             case Route.Run run -> provideSessionsView(run, block);
@@ -169,8 +179,7 @@ final class Preparation {
 
     /** The route of the request or of a later part, with the servers that it can use now. */
     Route route(Request part, @Nullable Site block) {
-        Route route = RequestRouter.route(
-                part, state.view(block), session.shared().servers().view(unreachable));
+        Route route = RequestRouter.route(part, state.view(block), placement.view(unreachable));
         SqlError refusal = block == Site.STANDBY && route instanceof Route.Run ? refusalAtStandby(part) : null;
         return refusal == null ? route : new Route.Refuse(refusal);
     }
@@ -193,19 +202,27 @@ final class Preparation {
                 : null;
     }
 
-    /** Completes when this node's data are fresh enough for the part; usually it is complete already. */
+    /** Completes when the server's data are fresh enough for the part; usually it is complete already. */
     Future<ReadGrant> freshness(Route.Run run, Request part) {
         ClientSettings settings = run.settings();
         if (run.freshness() == Freshness.OWN_NODE) {
             long index = Math.max(settings.notBefore(), state.writtenIndex());
-            return read(new ReadRequest(settings.readLevel(), index, settings.maxStaleness(), deadlineNanos(settings)));
+            var read = new ReadRequest(settings.readLevel(), index, settings.maxStaleness(), deadlineNanos(settings));
+            // Reads share a gateway's calls, so an index that may never be decided must wait by itself.
+            return placement.isRemote() && settings.notBefore() > state.seenIndex()
+                    ? applied(settings.notBefore(), settings)
+                            .compose(known -> known instanceof ReadGrant.Local
+                                    ? atOwnServer(read)
+                                    : Future.succeededFuture(known))
+                    : atOwnServer(read);
         }
         if (run.freshness() != Freshness.ANY && settings.notBefore() > state.seenIndex()) {
             return applied(settings.notBefore(), settings);
         }
         // The node that hands out a token tries to show the write itself. The token is valid in any case.
         return part.showsAppliedIndex()
-                ? applied(state.writtenIndex(), settings).compose(any -> GRANTED)
+                ? applied(Math.max(state.writtenIndex(), placement.readIndex()), settings)
+                        .compose(any -> GRANTED)
                 : GRANTED;
     }
 
@@ -400,6 +417,10 @@ final class Preparation {
 
     private Future<ReadGrant> applied(long index, ClientSettings settings) {
         return read(new ReadRequest(ReadLevel.LOCAL, index, Duration.ZERO, deadlineNanos(settings)));
+    }
+
+    private Future<ReadGrant> atOwnServer(ReadRequest read) {
+        return Stages.onLoop(session.loop(), placement.await(read));
     }
 
     private Future<ReadGrant> read(ReadRequest read) {

@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.session.backend.Server;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.sql.Pin;
 import java.time.Duration;
@@ -21,7 +22,17 @@ public interface RequestListener {
     enum ReadPlace {
         HERE,
         LEADER,
-        REFUSED
+        /** A member's standby, for a gateway. */
+        STANDBY,
+        REFUSED;
+
+        static ReadPlace of(Server server) {
+            return switch (server) {
+                case Server.OfTerm primary -> primary.isHere() ? HERE : LEADER;
+                case Server.OwnStandby _ -> HERE;
+                case Server.MemberStandby _ -> STANDBY;
+            };
+        }
     }
 
     /** A write ended {@code taken} after its arrival. */

@@ -3,14 +3,17 @@ package io.omnisql.node.session;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.WatchedWrite.Outcome;
 import io.omnisql.node.session.backend.KeyedWrite;
+import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
+import io.omnisql.node.session.leader.BackendErrors;
 import io.omnisql.node.session.leader.Control.Watch;
 import io.omnisql.node.session.routing.BlockEnd;
 import io.omnisql.node.session.routing.Effects;
 import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
+import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.server.CrashReport;
 import io.omnisql.postgres.sql.Statement.Kind;
@@ -109,7 +112,12 @@ final class RequestRecovery {
     Future<Verdict> after(Exchange lost, Loss loss) {
         Duration runningTime = attemptLost();
         Target target = lost.target();
-        if (target.site() == Site.LEADER || !loss.equals(Loss.UNEXPLAINED)) {
+        if (target.server() instanceof Server.MemberStandby
+                && loss.fatal() instanceof Buffer fatal
+                && BackendMessage.sqlState(fatal).equals(BackendErrors.SUSPECTED.sqlState())) {
+            return Future.succeededFuture(new Suspect());
+        }
+        if (!(target.server() instanceof Server.OwnStandby) || !loss.equals(Loss.UNEXPLAINED)) {
             return verdict(lost, loss);
         }
         // The node itself ends a backend whose client has stopped reading, also without a message.

@@ -3,6 +3,7 @@ package io.omnisql.node.session;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.session.RequestListener.ReadPlace;
 import io.omnisql.node.session.RequestListener.WriteOutcome;
+import io.omnisql.node.session.backend.ReadPlacement;
 import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
@@ -44,12 +45,12 @@ record ThinRequest(
         Target block = transaction instanceof Transaction.Block open ? open.target() : null;
         boolean commits = block == null && !request.isRead();
         SessionState state = session.state();
-        Route route = request.route(
-                state.view(block == null ? null : block.site()),
-                session.shared().servers().view(Set.of()));
+        ReadPlacement placement = session.targets().placement();
+        Route route = request.route(state.view(block == null ? null : block.site()), placement.view(Set.of()));
         if (!(route instanceof Route.Run run)
                 || run.delivery() != (commits ? Delivery.WATCHED : Delivery.PLAIN)
-                || !isFresh(session, run)) {
+                || !isFresh(session, run)
+                || (block == null && placement.review(run, session.targets(), state))) {
             return null;
         }
         Target target = block == null ? session.targets().get(run.site()) : block;
@@ -77,7 +78,8 @@ record ThinRequest(
         long shown = run.site() == Site.STANDBY ? session.shared().replication().appliedIndex() : 0;
         return settings.readLevel() == ReadLevel.LOCAL
                 && settings.maxStaleness().isZero()
-                && needed <= shown;
+                && needed <= shown
+                && !session.targets().placement().mustAsk(run.site());
     }
 
     void send() {

@@ -24,7 +24,7 @@ class MemberReportsTest {
 
     private void receive(int member, Bookmark decided, boolean lacksLeader) {
         reports.received(
-                "m" + member, new Report(new NodeId(member), decided, 0, lacksLeader, List.of(), 0, 0, null), 0);
+                "m" + member, new Report(new NodeId(member), decided, 0, lacksLeader, List.of(), 0, 0, null, null), 0);
     }
 
     private MemberReports.Belief belief() {
@@ -77,7 +77,7 @@ class MemberReportsTest {
 
     @Test
     void memberThatRefusesGatewaysOrHasNoDataDoesNotCount() {
-        reports.received("m1", new Report(new NodeId(1), at(1, 1, 5), 0, false, List.of(), 0, 0, "removed"), 0);
+        reports.received("m1", new Report(new NodeId(1), at(1, 1, 5), 0, false, List.of(), 0, 0, "removed", null), 0);
         receive(2, new Bookmark(new UUID(0, 1), 1, LogPoint.ORIGIN), false);
 
         assertThat(reports.belief()).isNull();

@@ -9,9 +9,11 @@ import io.omnisql.postgres.server.Names;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
@@ -31,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GatewayIT {
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster();
+
+    private static final String SERVER = "SELECT extract(epoch FROM pg_postmaster_start_time())";
 
     private static TestNode gateway;
     private static TestNode other;
@@ -74,6 +78,106 @@ class GatewayIT {
             assertThat(reader.query("/* omnisql: not_before=999999999999 timeout=100ms */ TABLE t"))
                     .startsWith("E[57P03");
         }
+    }
+
+    /** A session whose reads run at this member now. */
+    private static WireClient readerAt(TestNode member, String level) throws SQLException {
+        String server = member.queryPostgres(SERVER).getFirst();
+        return await().atMost(TIMEOUT)
+                .until(
+                        () -> {
+                            WireClient client = WireClient.open(CLUSTER, gateway, "omnisql.read_level=" + level);
+                            if (client.value(SERVER).equals(server)) {
+                                return Optional.of(client);
+                            }
+                            client.close();
+                            return Optional.<WireClient>empty();
+                        },
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"local", "linearizable"})
+    void everyMemberTakesReadsThatSeeTheSessionsWritesAndSettings(String level) throws Exception {
+        for (TestNode member : CLUSTER.cluster().running()) {
+            try (WireClient client = readerAt(member, level)) {
+                client.run(
+                        "SET app.tenant = 'a'",
+                        "PREPARE p(int) AS SELECT v || current_setting('app.tenant') FROM t WHERE id = $1");
+                for (int i = 0; i < 5; i++) {
+                    String id = client.value("INSERT INTO t (v) VALUES ('own') RETURNING id");
+                    assertThat(client.value("EXECUTE p(" + id + ")")).isEqualTo("owna");
+                }
+                assertThat(client.value("/* omnisql: read_level=leader */ SELECT pg_is_in_recovery()"))
+                        .isEqualTo("f");
+            }
+        }
+    }
+
+    @Test
+    void readsLeaveAStandbyThatLags() throws Exception {
+        TestNode follower = CLUSTER.follower();
+        try (WireClient reader = readerAt(follower, "linearizable");
+                WireClient local = readerAt(follower, "local");
+                WireClient writer = WireClient.open(CLUSTER, other);
+                AutoCloseable _ = follower.pauseReplay()) {
+            writer.run("INSERT INTO t (v) VALUES ('lag')");
+
+            String count = "SELECT count(*) FROM t WHERE v = 'lag'";
+            assertThat(reader.value(count)).isEqualTo("1");
+            await().atMost(TIMEOUT).until(() -> local.value(count).equals("1"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"local", "linearizable"})
+    void standbyRunsNoNewFunctionThatWouldHideItsRefusal(String level) throws Exception {
+        TestNode follower = CLUSTER.follower();
+        try (WireClient reader = readerAt(follower, level);
+                WireClient writer = WireClient.open(CLUSTER, follower, "omnisql.read_level=linearizable")) {
+            writer.run("""
+                    CREATE FUNCTION try_%s() RETURNS text LANGUAGE plpgsql AS
+                    $$BEGIN INSERT INTO t (v) VALUES ('tried'); RETURN 'written'; EXCEPTION WHEN OTHERS THEN RETURN 'refused'; END$$""".formatted(level), "SELECT 1");
+
+            assertThat(reader.value("SELECT try_" + level + "()")).isEqualTo("written");
+        }
+    }
+
+    @Test
+    void statementAtAStandbyCanBeCancelled() throws Exception {
+        try (WireClient client = readerAt(CLUSTER.follower(), "local")) {
+            client.start("SELECT pg_sleep(50)");
+            CLUSTER.follower().awaitInPostgres("count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+
+            WireClient.cancel(other.sqlPort(), client.key());
+
+            assertThat(client.answer()).contains("E[57014");
+        }
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 1)
+    void crashOfAStandbyEndsOnlyTheSessionThatCausedIt() throws Exception {
+        TestNode follower = CLUSTER.follower();
+        try (WireClient cause = readerAt(follower, "local");
+                WireClient idle = readerAt(follower, "linearizable");
+                WireClient inBlock = readerAt(follower, "local")) {
+            idle.run("SET work_mem = '7MB'");
+            inBlock.run("BEGIN READ ONLY", "TABLE t");
+            cause.start("SELECT pg_sleep(50)");
+            String sleeping = " FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+            follower.awaitInPostgres("count(*) = 1" + sleeping);
+
+            long backend = Long.parseLong(
+                    follower.queryPostgres("SELECT pid" + sleeping).getFirst());
+            ProcessHandle.of(backend).orElseThrow().destroyForcibly();
+
+            assertThat(cause.answer()).contains("E[57P02").endsWith("closed");
+            await().atMost(TIMEOUT).until(() -> inBlock.query("TABLE t").startsWith("E[40001"));
+            assertThat(idle.value("SELECT current_setting('work_mem')")).isEqualTo("7MB");
+        }
+        CLUSTER.cluster().awaitReady();
     }
 
     @Test

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -184,9 +185,11 @@ final class ScriptedCluster implements AutoCloseable {
 
     /** Replaces the follower's standby. */
     void restartStandby() {
-        standby = () -> socket;
+        standby = new ScriptedStandby(socket, UUID.randomUUID());
         changed();
     }
+
+    private record ScriptedStandby(UnixDomainSocketAddress socketAddress, UUID run) implements Standby {}
 
     void announceTerm() {
         known = primary().term();

@@ -588,6 +588,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     }
 
     @Override
+    public long decidedIndex() {
+        return progress.decided().index();
+    }
+
+    @Override
     public long catalogVersion() {
         return catalog.at(appliedIndex.get(), database.running());
     }

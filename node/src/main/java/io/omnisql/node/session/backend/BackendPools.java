@@ -3,7 +3,7 @@ package io.omnisql.node.session.backend;
 import io.omnisql.node.session.routing.Site;
 import io.vertx.core.Context;
 import java.time.Duration;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,7 +29,7 @@ public final class BackendPools {
      */
     public record Totals(int backends, int waiting, long started, long reused, long timedOut, Duration waited) {}
 
-    private final ThreadLocal<Map<Site, BackendPool>> ofLoop = ThreadLocal.withInitial(() -> new EnumMap<>(Site.class));
+    private final ThreadLocal<Map<Object, BackendPool>> ofLoop = ThreadLocal.withInitial(HashMap::new);
     private final AtomicInteger backends = new AtomicInteger();
     private final AtomicInteger waiting = new AtomicInteger();
     private final LongAdder started = new LongAdder();
@@ -43,7 +43,7 @@ public final class BackendPools {
     BackendPool at(Context loop, Server server) {
         return ofLoop.get()
                 .compute(
-                        server.site(),
+                        server.site() == Site.STANDBY ? server.node() : Site.LEADER,
                         (_, pool) -> pool != null && pool.server().equals(server)
                                 ? pool
                                 : new BackendPool(loop, server, this));

@@ -75,7 +75,7 @@ public final class Borrower {
      * @param limit for each answer of the server
      */
     public Future<Targets.Opened> open(Site site, Duration timeout, Duration limit) {
-        Server server = targets.servers().at(site);
+        Server server = targets.placement().at(site);
         if (server == null || pools == null) {
             return targets.open(site, limit);
         }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link StoredCode} of one database at one site, for all sessions of the node. It is valid until the server's {@link
+ * The {@link StoredCode} of one database at the primary or at one standby, for all sessions of the node. It is valid until the server's {@link
  * Replication#catalogVersion} changes. The next session then compares a checksum of the catalog, and reads the code only if that differs.
  * Thread-safe.
  */
@@ -71,11 +71,12 @@ public final class CodeCache {
 
         private final Map<String, CodeCache> caches = new ConcurrentHashMap<>();
 
-        CodeCache of(String database, Site site) {
+        /** @param place a {@link Site}, or at a gateway the member that runs the standby */
+        CodeCache of(String database, Object place) {
             if (caches.size() >= CACHES_MAX) {
                 caches.clear();
             }
-            return caches.computeIfAbsent(site + database, key -> new CodeCache(database));
+            return caches.computeIfAbsent(place + " " + database, key -> new CodeCache(database));
         }
     }
 

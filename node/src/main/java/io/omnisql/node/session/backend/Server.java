@@ -1,5 +1,6 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.gateway.ReadServer;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.session.leader.Control;
@@ -11,6 +12,8 @@ import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.Objects;
+import java.util.UUID;
 
 /** One run of a PostgreSQL server, and the way to reach it. Its methods must be called on an event loop. */
 public sealed interface Server {
@@ -68,6 +71,39 @@ public sealed interface Server {
         /** Whether the primary is this node's own PostgreSQL. */
         public boolean isHere() {
             return term.node().equals(servers.replication().self());
+        }
+    }
+
+    /** The standby of a member, for a gateway. */
+    record MemberStandby(Servers servers, ReadServer standby) implements Server {
+        @Override
+        public Site site() {
+            return Site.STANDBY;
+        }
+
+        @Override
+        public NodeId node() {
+            return standby.node();
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return standby.isCurrent();
+        }
+
+        @Override
+        public Future<Link> connect(Context loop, Buffer startup) {
+            return servers.connect(node())
+                    .onSuccess(link -> link.write(new Control.OpenAtStandby(run(), startup).encode()));
+        }
+
+        @Override
+        public Future<Void> cancel(CancelKey key) {
+            return Sockets.sendOnly(servers.connect(node()), new Control.CancelAtStandby(run(), key).encode());
+        }
+
+        private UUID run() {
+            return Objects.requireNonNull(standby.standby());
         }
     }
 

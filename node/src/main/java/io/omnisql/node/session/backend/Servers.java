@@ -1,5 +1,7 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.gateway.ReadServers;
+import io.omnisql.node.gateway.RemoteCluster;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Standby;
@@ -28,7 +30,16 @@ public record Servers(Replication replication, PrimarySessions primary, Sockets 
 
     /** Opens a connection to a peer, on the caller's event loop. */
     public Future<Link> connect(NodeId peer) {
-        return replication.connect(peer).map(SocketLink::new);
+        Future<Link> link = replication.connect(peer).map(SocketLink::new);
+        return readServers() instanceof ReadServers members
+                ? link.map(opened -> new CountedLink(opened, members.running(peer)))
+                : link;
+    }
+
+    /** Null unless this node is a gateway. */
+    @Nullable
+    ReadServers readServers() {
+        return replication instanceof RemoteCluster cluster ? cluster.readServers() : null;
     }
 
     @Nullable

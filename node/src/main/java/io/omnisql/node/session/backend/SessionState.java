@@ -113,6 +113,11 @@ public final class SessionState {
         }
     }
 
+    /** At a gateway: the session's standby is that of this member from now on. */
+    void useStandbyOf(NodeId member, String database) {
+        caches.put(Site.STANDBY, allCaches.of(database, member));
+    }
+
     /** The session for the router. */
     public RequestRouter.SessionView view(@Nullable Site block) {
         return new RequestRouter.SessionView(

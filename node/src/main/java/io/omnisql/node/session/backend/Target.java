@@ -172,6 +172,12 @@ public final class Target {
      * leader whose release reports none.
      */
     long catalogVersion() {
+        if (server instanceof Server.MemberStandby member) {
+            long answered = catalogVersion.orElse(Replication.CATALOG_CHANGING);
+            return answered == Replication.CATALOG_CHANGING
+                    ? answered
+                    : Math.max(answered, member.standby().catalogVersion());
+        }
         boolean isUnreported = site() == Site.LEADER && appliedIndex == 0;
         return catalogVersion.orElseGet(() -> isUnreported
                 ? Replication.CATALOG_CHANGING
@@ -463,6 +469,10 @@ public final class Target {
             catalogVersion = version;
             marksCommits = marks;
             appliedIndex = index;
+        } else if (message instanceof Control.Replayed(long index, long version)
+                && server instanceof Server.MemberStandby member) {
+            catalogVersion = OptionalLong.of(version);
+            member.standby().answered(index);
         } else if (message instanceof Control.Lost(boolean hadNoEffect, boolean isStalled, Buffer answer)) {
             lose(new Loss(hadNoEffect, isStalled, null, answer.length() == 0 ? null : answer));
         } else if (message instanceof Control.Admitted place) {

@@ -35,7 +35,8 @@ public final class Targets {
     /** The name under which PostgreSQL reports its version. */
     public static final String SERVER_VERSION = "server_version";
 
-    /** After its term, a leader gets this long to deliver its last answers and to say which requests it has not run. */
+    /** After its term, a leader gets this long to deliver its last answers and to say which requests it has not run. A
+     * member gets as long to say that a request may have crashed its standby. */
     private static final Duration LAST_WORDS = Duration.ofMillis(200);
 
     /** The error that ends a session whose database no longer has its name. A primary does not see the sessions of standbys. */
@@ -55,6 +56,7 @@ public final class Targets {
     private final Map<String, String> parameters;
     private final boolean isSuperuser;
     private final Map<Site, Target> bySite = new EnumMap<>(Site.class);
+    private final ReadPlacement placement;
     private @Nullable Origin origin;
     private String serverVersion = "";
     private boolean pipelineOpensBlock;
@@ -72,11 +74,17 @@ public final class Targets {
         this.loop = loop;
         this.servers = servers;
         this.owner = owner;
+        this.placement = new ReadPlacement(servers);
         this.isSuperuser = Names.SUPERUSER.equals(parameters.get("user"));
         this.parameters = isSuperuser ? new LinkedHashMap<>(parameters) : parameters;
         if (isSuperuser) { // The later options and all other parameters take precedence.
             this.parameters.put("options", NO_OWN_DEFAULTS + parameters.getOrDefault("options", ""));
         }
+    }
+
+    /** Where the session reads. */
+    public ReadPlacement placement() {
+        return placement;
     }
 
     /** The open target at this site, if any. */
@@ -87,7 +95,7 @@ public final class Targets {
 
     /** Opens the target at this site without a pool. Fails like {@link #start}. */
     Future<Opened> open(Site site, Duration limit) {
-        Server server = servers.at(site);
+        Server server = placement.at(site);
         if (server == null) {
             return Future.failedFuture("There is no server");
         }
@@ -221,7 +229,7 @@ public final class Targets {
             if (target.loss() != null || target.server().isCurrent()) {
                 continue;
             }
-            if (isRequestRunning && target.wasOpened() && target.site() == Site.LEADER) {
+            if (isRequestRunning && target.wasOpened() && !(target.server() instanceof Server.OwnStandby)) {
                 long _ = Stages.schedule(
                         loop, LAST_WORDS, () -> owner.handle(() -> target.lose(Target.Loss.UNEXPLAINED)));
             } else {

@@ -7,6 +7,7 @@ import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,20 @@ public sealed interface Control {
 
     /** Client's node to leader's node, only message: cancels the statement of a PostgreSQL backend. */
     record CancelBackend(long term, CancelKey key) implements Control {}
+
+    /** Gateway to member, first message: opens a session at this run of its standby. */
+    record OpenAtStandby(UUID run, Buffer startup) implements Control {}
+
+    /** Gateway to member, only message: cancels the statement of a backend at this run of its standby. */
+    record CancelAtStandby(UUID run, CancelKey key) implements Control {}
+
+    /**
+     * Member to gateway, before each ReadyForQuery of its standby.
+     *
+     * @param decidedIndex covers all that the request has read
+     * @param catalogVersion that of the standby after the request
+     */
+    record Replayed(long decidedIndex, long catalogVersion) implements Control {}
 
     /** Any node to the client's node, only message: passes on a client's CancelRequest. */
     record CancelSession(CancelKey key) implements Control {}
@@ -132,6 +147,12 @@ public sealed interface Control {
                         out.appendByte((byte) 'o').appendLong(term).appendBuffer(startup);
                     case CancelBackend(long term, CancelKey key) ->
                         key.appendTo(out.appendByte((byte) 'b').appendLong(term));
+                    case OpenAtStandby(UUID run, Buffer startup) ->
+                        append(out.appendByte((byte) 'O'), run).appendBuffer(startup);
+                    case CancelAtStandby(UUID run, CancelKey key) ->
+                        key.appendTo(append(out.appendByte((byte) 'B'), run));
+                    case Replayed(long index, long version) ->
+                        out.appendByte((byte) 'A').appendLong(index).appendLong(version);
                     case CancelSession(CancelKey key) -> key.appendTo(out.appendByte((byte) 'c'));
                     case Start start -> append(out.appendByte((byte) 's'), start);
                     case Applied(long index, OptionalLong version, boolean marksCommits) -> {
@@ -164,6 +185,9 @@ public sealed interface Control {
         return switch (frame.firstByte()) {
             case 'o' -> new Open(in.getLong(at), in.slice(at + Long.BYTES, in.length()));
             case 'b' -> new CancelBackend(in.getLong(at), CancelKey.at(in, at + Long.BYTES));
+            case 'O' -> new OpenAtStandby(run(in, at), in.slice(at + 2 * Long.BYTES, in.length()));
+            case 'B' -> new CancelAtStandby(run(in, at), CancelKey.at(in, at + 2 * Long.BYTES));
+            case 'A' -> new Replayed(in.getLong(at), in.getLong(at + Long.BYTES));
             case 'c' -> new CancelSession(CancelKey.at(in, at));
             case 's' ->
                 new Start(
@@ -188,6 +212,14 @@ public sealed interface Control {
             case 'w' -> new Claim(Duration.ofMillis(in.getLong(at)));
             default -> throw new ProtocolViolation("unknown control message from the other node");
         };
+    }
+
+    private static Buffer append(Buffer out, UUID run) {
+        return out.appendLong(run.getMostSignificantBits()).appendLong(run.getLeastSignificantBits());
+    }
+
+    private static UUID run(Buffer in, int at) {
+        return new UUID(in.getLong(at), in.getLong(at + Long.BYTES));
     }
 
     private static Buffer append(Buffer out, Start start) {

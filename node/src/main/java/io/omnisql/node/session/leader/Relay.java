@@ -7,26 +7,34 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jboss.logging.Logger;
 
-/** Serves a connection from another node: one session on this node's primary, or one request to cancel. Event loop only. */
+/** Serves a connection from another node: one session on this node's primary or standby, or one request to cancel. Event loop only. */
 public final class Relay implements Link.Listener {
     private static final Logger LOG = Logger.getLogger(Relay.class);
 
     private final Context loop;
     private final Link peer;
     private final PrimarySessions primary;
+    private final StandbySessions standby;
     private final Function<CancelKey, Future<Void>> cancelSession;
     private final Frames input = new Frames();
     private boolean isStarted;
     private boolean isPeerGone;
 
     /** @param cancelSession cancels the request of one of this node's own clients */
-    public Relay(Context loop, Link peer, PrimarySessions primary, Function<CancelKey, Future<Void>> cancelSession) {
+    public Relay(
+            Context loop,
+            Link peer,
+            PrimarySessions primary,
+            StandbySessions standby,
+            Function<CancelKey, Future<Void>> cancelSession) {
         this.loop = loop;
         this.peer = peer;
         this.primary = primary;
+        this.standby = standby;
         this.cancelSession = cancelSession;
     }
 
@@ -56,10 +64,15 @@ public final class Relay implements Link.Listener {
                 primary.openRelayed(loop, term, startup).onComplete(this::opened);
             case Control.CancelBackend(long term, CancelKey key) ->
                 primary.cancel(term, key).onComplete(done -> peer.close());
+            case Control.OpenAtStandby(UUID run, Buffer startup) ->
+                standby.open(loop, run, startup).onComplete(this::opened);
+            case Control.CancelAtStandby(UUID run, CancelKey key) ->
+                standby.cancel(run, key).onComplete(done -> peer.close());
             case Control.CancelSession(CancelKey key) ->
                 cancelSession.apply(key).onComplete(done -> peer.close());
             case Control.Start _,
                     Control.Applied _,
+                    Control.Replayed _,
                     Control.Lost _,
                     Control.Admitted _,
                     Control.Full _,
