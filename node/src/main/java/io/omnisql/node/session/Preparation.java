@@ -114,7 +114,7 @@ final class Preparation {
             requirePrimary();
         }
         if (placement.isRemote() && request.mentions(Trait.SESSIONS_VIEW)) {
-            requirePrimary(); // A standby may still lack the view.
+            unreachable.add(Site.STANDBY); // It may still lack the view.
         }
         Route route = route(request, block == null ? null : block.site());
         if (block == null && placement.review(route, session.targets(), state)) {
