@@ -629,6 +629,15 @@ spec:
                     description: "Resource requests. The memory limit equals the request."
                     properties:
                       cpu:
+                        allOf:
+                        - anyOf:
+                          - enum:
+                            - "this value in quotes, such as 'on' or '0.5'"
+                          - multipleOf: 1.0
+                            not:
+                              enum:
+                              - true
+                              - false
                         anyOf:
                         - type: "integer"
                         - type: "string"
@@ -1029,6 +1038,15 @@ spec:
                             \ the request."
                           properties:
                             cpu:
+                              allOf:
+                              - anyOf:
+                                - enum:
+                                  - "this value in quotes, such as 'on' or '0.5'"
+                                - multipleOf: 1.0
+                                  not:
+                                    enum:
+                                    - true
+                                    - false
                               anyOf:
                               - type: "integer"
                               - type: "string"
@@ -1263,6 +1281,15 @@ spec:
                         \ != 'omnisql_metrics' && !self.startsWith('pg_')"
                   parameters:
                     additionalProperties:
+                      allOf:
+                      - anyOf:
+                        - enum:
+                          - "this value in quotes, such as 'on' or '0.5'"
+                        - multipleOf: 1.0
+                          not:
+                            enum:
+                            - true
+                            - false
                       anyOf:
                       - type: "integer"
                       - type: "string"
@@ -2028,6 +2055,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"
@@ -2053,6 +2089,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"
@@ -2135,6 +2180,15 @@ spec:
                     default: {}
                     properties:
                       cpu:
+                        allOf:
+                        - anyOf:
+                          - enum:
+                            - "this value in quotes, such as 'on' or '0.5'"
+                          - multipleOf: 1.0
+                            not:
+                              enum:
+                              - true
+                              - false
                         anyOf:
                         - type: "integer"
                         - type: "string"
@@ -2159,6 +2213,15 @@ spec:
                     default: {}
                     properties:
                       cpu:
+                        allOf:
+                        - anyOf:
+                          - enum:
+                            - "this value in quotes, such as 'on' or '0.5'"
+                          - multipleOf: 1.0
+                            not:
+                              enum:
+                              - true
+                              - false
                         anyOf:
                         - type: "integer"
                         - type: "string"

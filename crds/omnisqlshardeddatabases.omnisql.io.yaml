@@ -178,6 +178,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"
@@ -203,6 +212,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"
@@ -651,6 +669,15 @@ spec:
                             \ self != 'omnisql_metrics' && !self.startsWith('pg_')"
                       parameters:
                         additionalProperties:
+                          allOf:
+                          - anyOf:
+                            - enum:
+                              - "this value in quotes, such as 'on' or '0.5'"
+                            - multipleOf: 1.0
+                              not:
+                                enum:
+                                - true
+                                - false
                           anyOf:
                           - type: "integer"
                           - type: "string"
@@ -1449,6 +1476,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"
@@ -1474,6 +1510,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"

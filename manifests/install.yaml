@@ -736,6 +736,15 @@ spec:
                     description: "Resource requests. The memory limit equals the request."
                     properties:
                       cpu:
+                        allOf:
+                        - anyOf:
+                          - enum:
+                            - "this value in quotes, such as 'on' or '0.5'"
+                          - multipleOf: 1.0
+                            not:
+                              enum:
+                              - true
+                              - false
                         anyOf:
                         - type: "integer"
                         - type: "string"
@@ -1136,6 +1145,15 @@ spec:
                             \ the request."
                           properties:
                             cpu:
+                              allOf:
+                              - anyOf:
+                                - enum:
+                                  - "this value in quotes, such as 'on' or '0.5'"
+                                - multipleOf: 1.0
+                                  not:
+                                    enum:
+                                    - true
+                                    - false
                               anyOf:
                               - type: "integer"
                               - type: "string"
@@ -1370,6 +1388,15 @@ spec:
                         \ != 'omnisql_metrics' && !self.startsWith('pg_')"
                   parameters:
                     additionalProperties:
+                      allOf:
+                      - anyOf:
+                        - enum:
+                          - "this value in quotes, such as 'on' or '0.5'"
+                        - multipleOf: 1.0
+                          not:
+                            enum:
+                            - true
+                            - false
                       anyOf:
                       - type: "integer"
                       - type: "string"
@@ -2135,6 +2162,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"
@@ -2160,6 +2196,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"
@@ -2242,6 +2287,15 @@ spec:
                     default: {}
                     properties:
                       cpu:
+                        allOf:
+                        - anyOf:
+                          - enum:
+                            - "this value in quotes, such as 'on' or '0.5'"
+                          - multipleOf: 1.0
+                            not:
+                              enum:
+                              - true
+                              - false
                         anyOf:
                         - type: "integer"
                         - type: "string"
@@ -2266,6 +2320,15 @@ spec:
                     default: {}
                     properties:
                       cpu:
+                        allOf:
+                        - anyOf:
+                          - enum:
+                            - "this value in quotes, such as 'on' or '0.5'"
+                          - multipleOf: 1.0
+                            not:
+                              enum:
+                              - true
+                              - false
                         anyOf:
                         - type: "integer"
                         - type: "string"
@@ -3472,6 +3535,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"
@@ -3497,6 +3569,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"
@@ -3945,6 +4026,15 @@ spec:
                             \ self != 'omnisql_metrics' && !self.startsWith('pg_')"
                       parameters:
                         additionalProperties:
+                          allOf:
+                          - anyOf:
+                            - enum:
+                              - "this value in quotes, such as 'on' or '0.5'"
+                            - multipleOf: 1.0
+                              not:
+                                enum:
+                                - true
+                                - false
                           anyOf:
                           - type: "integer"
                           - type: "string"
@@ -4743,6 +4833,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"
@@ -4768,6 +4867,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            allOf:
+                            - anyOf:
+                              - enum:
+                                - "this value in quotes, such as 'on' or '0.5'"
+                              - multipleOf: 1.0
+                                not:
+                                  enum:
+                                  - true
+                                  - false
                             anyOf:
                             - type: "integer"
                             - type: "string"

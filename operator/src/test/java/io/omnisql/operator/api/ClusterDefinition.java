@@ -89,7 +89,7 @@ public final class ClusterDefinition {
         var parameters = parameters(schema);
         parameters.setMaxProperties(64L);
         var value = parameters.getAdditionalProperties().getSchema();
-        allowIntegers(value);
+        allowIntegersAndAskForQuotes(value);
         value.setMaxLength(200L);
         value.setPattern("^([^$\\\\[:cntrl:]]|[$]user)*$");
         boundMetadata(at(schema, "spec", "appSecretMetadata"));
@@ -162,7 +162,8 @@ public final class ClusterDefinition {
         if (schema.getDefault() != null) {
             schema.setDefault(JsonNodeFactory.instance.objectNode());
         }
-        Optional.ofNullable(schema.getProperties().get("cpu")).ifPresent(ClusterDefinition::allowIntegers);
+        Optional.ofNullable(schema.getProperties().get("cpu"))
+                .ifPresent(ClusterDefinition::allowIntegersAndAskForQuotes);
         schema.getProperties().values().forEach(ClusterDefinition::simplify);
     }
 
@@ -173,6 +174,22 @@ public final class ClusterDefinition {
         text.setAnyOf(Stream.of("integer", "string")
                 .map(type -> new JSONSchemaPropsBuilder().withType(type).build())
                 .toList());
+    }
+
+    /** No rule runs for a value of another type, but the refusal prints the values of an enum. This refuses nothing that the types allow. */
+    private static void allowIntegersAndAskForQuotes(JSONSchemaProps text) {
+        allowIntegers(text);
+        var advice = new JSONSchemaProps();
+        advice.setEnum(List.of(new TextNode("this value in quotes, such as 'on' or '0.5'")));
+        var booleans = new JSONSchemaProps();
+        booleans.setEnum(
+                List.of(JsonNodeFactory.instance.booleanNode(true), JsonNodeFactory.instance.booleanNode(false)));
+        var allowed = new JSONSchemaProps();
+        allowed.setNot(booleans);
+        allowed.setMultipleOf(1.0);
+        var either = new JSONSchemaProps();
+        either.setAnyOf(List.of(advice, allowed));
+        text.setAllOf(List.of(either));
     }
 
     private static void checkLabelValues(JSONSchemaProps labels) {

@@ -148,6 +148,9 @@ class ClusterRulesTest {
             {storage: {size: 1Gi}, postgresql: {parameters: {sharedbuffers: 8MB}}}               | did you mean shared_buffers?
             {storage: {size: 1Gi}, postgresql: {parameters: {TimeZone: UTC}}}                    | did you mean timezone?
             {storage: {size: 1Gi}, postgresql: {parameters: {port: 1}}}                          | port is unknown or reserved;
+            {storage: {size: 1Gi}, postgresql: {parameters: {jit: true}}}                        | this value in quotes, such as
+            {storage: {size: 1Gi}, postgresql: {parameters: {random_page_cost: 1.5}}}            | this value in quotes, such as
+            {storage: {size: 1Gi}, resources: {node: {cpu: 0.5}}}                                | this value in quotes, such as
             {storage: {size: 10}}                                                                | with a unit, such as 10Gi
             {storage: {size: '10'}}                                                              | with a unit, such as 10Gi
             {storage: {size: 1Gi}, postgresql: {parameters: {'a.b': x}}}                         | only these of PostgreSQL's parameters
