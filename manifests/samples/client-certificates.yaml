@@ -1,5 +1,6 @@
 # Three nodes that accept only clients with a password and a certificate. Your Secret "orders-clients" contains the authorities of the clients'
-# certificates in ca.crt. In this example cert-manager creates it. An Issuer with ca.secretName "orders-clients" can sign certificates for clients.
+# certificates in ca.crt. In this example cert-manager creates it, with your Issuer "self-signed", whose spec is selfSigned: {}.
+# An Issuer with ca.secretName "orders-clients" can sign certificates for clients.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Every node accepts only clients with a certificate of the configured authority. A changed authority takes effect
- * without a restart.
+ * without a restart, and a renewed one locks nobody out.
  */
 @Tag("long")
 class ClientCertificateIT {
@@ -55,17 +55,33 @@ class ClientCertificateIT {
             }
             assertThat(cluster.psql().refusal()).as("psql without one").contains("certificate required");
 
-            // when
             var pods = cluster.nodes().uids();
-            cluster.secret(SECRET, "ca.crt", second.certificate());
-            await(() -> letsInEverywhere(cluster, second));
-            await(() -> !letsInAnywhere(cluster, first));
-
-            // then
-            assertLetsIn(cluster, second);
-            assertRefuses(cluster, first);
+            renewAndAdd(cluster, first, second);
+            remove(cluster, first, second);
             assertThat(cluster.nodes().uids()).as("no pod was recreated").isEqualTo(pods);
         }
+    }
+
+    /** The second authority shows that a node has loaded the renewed certificate of the first. */
+    private static void renewAndAdd(Installation cluster, ClientAuthority first, ClientAuthority second)
+            throws Exception {
+        String renewed = first.renewedCertificate();
+        assertThat(renewed).isNotEqualTo(first.certificate());
+        cluster.secret(SECRET, "ca.crt", renewed + second.certificate());
+        await(() -> {
+            assertThat(letsInEverywhere(cluster, first))
+                    .as("clients of the renewed authority get in all the time")
+                    .isTrue();
+            return letsInEverywhere(cluster, second);
+        });
+        assertLetsIn(cluster, first);
+    }
+
+    private static void remove(Installation cluster, ClientAuthority first, ClientAuthority second) throws Exception {
+        cluster.secret(SECRET, "ca.crt", second.certificate());
+        await(() -> !letsInAnywhere(cluster, first));
+        assertLetsIn(cluster, second);
+        assertRefuses(cluster, first);
     }
 
     private static void await(BooleanSupplier condition) {

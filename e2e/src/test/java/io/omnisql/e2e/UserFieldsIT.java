@@ -3,6 +3,8 @@ package io.omnisql.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.e2e.support.Installation;
+import io.omnisql.e2e.support.Kstatus;
+import io.omnisql.e2e.support.Kstatus.Verdict;
 import io.omnisql.e2e.support.OnKubernetes;
 import java.io.IOException;
 import java.util.List;
@@ -10,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The fields by which a user extends, places and exposes the pods. */
+/** The fields by which a user extends, places and exposes the pods, and the readiness for which Flux waits. */
 @Tag("long")
 class UserFieldsIT {
     private static final String MANIFEST = """
@@ -57,35 +59,47 @@ class UserFieldsIT {
     static final OnKubernetes KUBERNETES = new OnKubernetes();
 
     @Test
-    void eachFieldTakesEffect() throws IOException {
+    void eachFieldTakesEffectAndKstatusWaitsUntilThen() throws Exception {
         String machine = KUBERNETES.machines().schedulable();
-        try (Installation cluster = KUBERNETES.install(MANIFEST.replace("THE_MACHINE", machine))) {
+        try (var kstatus = new Kstatus(KUBERNETES.client());
+                Installation cluster = KUBERNETES.install(MANIFEST.replace("THE_MACHINE", machine))) {
             cluster.awaitReady();
-            var nodes = cluster.nodes();
-            var psql = cluster.psql();
+            assertFieldsTakeEffect(cluster, machine);
 
-            assertThat(cluster.pods()).map(nodes::machine).containsOnly(machine);
-            cluster.resource().awaitMessage("MembersSpread", "the machine " + machine);
-            assertThat(cluster.connection("password")).isEqualTo("provided");
-            assertThat(cluster.annotationsOf("orders-app")).containsEntry("copy-to", "shop");
-            assertThat(nodes.exec("orders-0", "postgres", "df", "-m", "--output=size", "/dev/shm"))
-                    .endsWith(" 160");
-            assertThat(nodes.exec(
-                            "orders-0", "agent", "psql", "postgresql://app@localhost/omnisql", "-Atc", "SELECT 1"))
-                    .isEqualTo("1");
-            psql.query("CREATE TEXT SEARCH DICTIONARY shop (TEMPLATE = simple, STOPWORDS = shop)");
+            List<Verdict> verdicts = kstatus.verdicts(cluster);
+            System.out.println("MEASURED kstatus: "
+                    + verdicts.stream().map(Verdict::status).toList());
+            assertThat(verdicts)
+                    .startsWith(new Verdict("InProgress", false))
+                    .endsWith(new Verdict("Current", true))
+                    .containsOnly(verdicts.getFirst(), verdicts.getLast());
+        }
+    }
 
-            String address = nodes.exec("orders-0", "postgres", "printenv", "MACHINE_ADDRESS");
-            for (String service : List.of("orders-rw", "orders-ro")) {
-                assertThat(psql.queryWith(
-                                "SELECT ts_lexize('shop', 'cheap')",
-                                "PGSSLMODE=verify-full",
-                                "PGHOST=db.example.org",
-                                "PGHOSTADDR=" + address,
-                                "PGPORT=" + cluster.nodePort(service)))
-                        .as("a stop word, through %s", service)
-                        .isEqualTo("{}");
-            }
+    private static void assertFieldsTakeEffect(Installation cluster, String machine) throws IOException {
+        var nodes = cluster.nodes();
+        var psql = cluster.psql();
+
+        assertThat(cluster.pods()).map(nodes::machine).containsOnly(machine);
+        cluster.resource().awaitMessage("MembersSpread", "the machine " + machine);
+        assertThat(cluster.connection("password")).isEqualTo("provided");
+        assertThat(cluster.annotationsOf("orders-app")).containsEntry("copy-to", "shop");
+        assertThat(nodes.exec("orders-0", "postgres", "df", "-m", "--output=size", "/dev/shm"))
+                .endsWith(" 160");
+        assertThat(nodes.exec("orders-0", "agent", "psql", "postgresql://app@localhost/omnisql", "-Atc", "SELECT 1"))
+                .isEqualTo("1");
+        psql.query("CREATE TEXT SEARCH DICTIONARY shop (TEMPLATE = simple, STOPWORDS = shop)");
+
+        String address = nodes.exec("orders-0", "postgres", "printenv", "MACHINE_ADDRESS");
+        for (String service : List.of("orders-rw", "orders-ro")) {
+            assertThat(psql.queryWith(
+                            "SELECT ts_lexize('shop', 'cheap')",
+                            "PGSSLMODE=verify-full",
+                            "PGHOST=db.example.org",
+                            "PGHOSTADDR=" + address,
+                            "PGPORT=" + cluster.nodePort(service)))
+                    .as("a stop word, through %s", service)
+                    .isEqualTo("{}");
         }
     }
 }

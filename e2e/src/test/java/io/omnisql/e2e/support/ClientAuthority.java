@@ -45,6 +45,13 @@ public final class ClientAuthority implements AutoCloseable {
         return made;
     }
 
+    /** Returns a new certificate of the authority in PEM, with the same key, like cert-manager with {@code rotationPolicy: Never}. */
+    public String renewedCertificate() throws IOException, InterruptedException {
+        keytool("-selfcert", "-alias", "authority", "-validity", "4", "-ext", "bc:c=ca:true");
+        keytool("-exportcert", "-alias", "authority", "-rfc", "-file", file("renewed.crt"));
+        return Files.readString(folder.resolve("renewed.crt"));
+    }
+
     private void keytool(String... arguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
