@@ -56,6 +56,13 @@ if [ ! -d "/opt/omnisql/$release" ]; then
   chmod -R a+rX "/opt/omnisql/$release.new"
   mv "/opt/omnisql/$release.new" "/opt/omnisql/$release"
 fi
+lib=/opt/omnisql/$release/lib
+if [[ -f $lib/node/node.classes && ! -e $lib/node/node.jsa ]]; then
+  # shellcheck source=scripts/node-cache.sh
+  . "$lib/scripts/node-cache.sh"
+  make_node_cache "$lib/runtime/bin/java" "$lib/node/quarkus-run.jar" "$lib/node/node.classes" "$lib/node/node.jsa" ||
+    echo "install.sh: the cache of classes could not be made, so the node starts more slowly" >&2
+fi
 if [ "$(readlink /opt/omnisql/current 2>/dev/null)" != "$release" ]; then
   ln -sfn "$release" /opt/omnisql/current.new
   mv -T /opt/omnisql/current.new /opt/omnisql/current

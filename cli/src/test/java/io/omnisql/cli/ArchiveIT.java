@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.zip.ZipEntry;
@@ -95,6 +96,20 @@ class ArchiveIT {
         ok("JDK_JAVA_OPTIONS=-Xlog:class+load:file=classes.log omnisql status --wait");
 
         assertThat(ok("grep 'report.ClusterReport ' classes.log").out()).contains("source: shared objects file");
+    }
+
+    @Test
+    void nodesLoadTheirClassesFromTheCache() throws Exception {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(10))
+                .until(() -> user().run("test -s .cache/omnisql/start-cache/*/node.jsa")
+                                .exitCode()
+                        == 0);
+
+        ok(
+                "JDK_JAVA_OPTIONS=-Xlog:class+load:file=node-classes.log 'the archive/lib/scripts/launch.sh' node print-config || true");
+
+        assertThat(ok("grep 'node.NodeMain ' node-classes.log").out()).contains("source: shared objects file");
     }
 
     @Test
