@@ -64,7 +64,12 @@ function NodeRow({ node, cluster }: { node: ClusterNode; cluster: Cluster }) {
       <td>{lagOf(node)}</td>
       <td>
         {current ? formatCount(current.sqlConnections) : "–"}
-        {current?.backends ? <span class="muted"> · {formatCount(current.backends)} {current.backends === 1 ? "backend" : "backends"}</span> : null}
+        {current?.backends ? (
+          <span class="muted">
+            {" "}
+            · {formatCount(current.backends)} {current.backends === 1 ? "backend" : "backends"}
+          </span>
+        ) : null}
         {current?.waitingForBackend ? <span class="muted"> · {formatCount(current.waitingForBackend)} waiting</span> : null}
         {current?.pinnedSessions ? <span class="muted"> · {formatCount(current.pinnedSessions)} pinned</span> : null}
       </td>
