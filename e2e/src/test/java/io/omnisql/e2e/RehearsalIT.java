@@ -174,7 +174,8 @@ class RehearsalIT {
 
         private String zoneOf(String pod) {
             var machine = KUBERNETES.client().nodes().withName(cluster.nodes().machine(pod));
-            return machine.require().getMetadata().getLabels().get("topology.kubernetes.io/zone");
+            return Objects.requireNonNull(
+                    machine.require().getMetadata().getLabels().get("topology.kubernetes.io/zone"));
         }
     }
 }

@@ -108,8 +108,9 @@ final class Preparation {
      */
     Future<Result> start(@Nullable Target block) {
         attempt = Promise.promise();
+        // A gateway's blocks must outlast a promotion, and find the snapshots that its other sessions have exported.
         if (block == null
-                && state.keepsBlocksOnPrimary()
+                && (state.keepsBlocksOnPrimary() || placement.isRemote())
                 && request.executed().stream().anyMatch(statement -> statement.kind() == Statement.Kind.BEGIN)) {
             requirePrimary();
         }

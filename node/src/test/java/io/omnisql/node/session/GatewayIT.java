@@ -174,7 +174,9 @@ class GatewayIT {
             ProcessHandle.of(backend).orElseThrow().destroyForcibly();
 
             assertThat(cause.answer()).contains("E[57P02").endsWith("closed");
-            await().atMost(TIMEOUT).until(() -> inBlock.query("TABLE t").startsWith("E[40001"));
+            assertThat(inBlock.query("SELECT pg_is_in_recovery()"))
+                    .contains("D[f]")
+                    .endsWith("Z[T]");
             assertThat(idle.value("SELECT current_setting('work_mem')")).isEqualTo("7MB");
         }
         CLUSTER.cluster().awaitReady();

@@ -165,6 +165,8 @@ class SharedBackendsTest {
             SELECT local_tenant()                              ~ SHOW app.tenant
             SELECT with_tenant()                               ~ SHOW app.tenant
             BEGIN; SET LOCAL search_path = exact; SELECT public.typed(); COMMIT ~ SELECT typed()
+            BEGIN; SET search_path = exact; SELECT public.typed(); ROLLBACK ~ SELECT typed()
+            SELECT set_config('search_path', 'exact', false); SELECT public.typed(); RESET search_path ~ SELECT typed()
             SELECT 1 INTO TEMP x; DROP TABLE x                 ~ SELECT pg_my_temp_schema()
             """)
     void nothingPassesToTheNextClient(String change, String probe) throws IOException {
@@ -271,6 +273,25 @@ class SharedBackendsTest {
         change("ALTER TABLE typed ALTER n TYPE float4");
 
         assertThat(client.exchange(bind("mine"), EXECUTE, SYNC)).startsWith("E[26000");
+    }
+
+    @Test
+    void statementKeepsTheTypesOfItsParametersAndMayFetchFromALaterCursor() throws Exception {
+        change("CREATE TABLE widened AS SELECT 1 AS n", "GRANT SELECT ON widened TO PUBLIC");
+        WireClient other = open(LEADER);
+        WireClient client = open(LEADER);
+        client.run("BEGIN", "DECLARE c CURSOR FOR SELECT 7");
+        client.exchange(new Parse("fetch", "FETCH c", List.of()), new Describe(Target.STATEMENT, "fetch"), SYNC);
+        var find = new Parse("find", "SELECT 'found' FROM widened WHERE n = $1", List.of());
+        client.exchange(find, new Describe(Target.STATEMENT, "find"), SYNC);
+        client.run("COMMIT");
+        other.run("SELECT 1");
+
+        change("ALTER TABLE widened ALTER n TYPE bigint");
+
+        assertThat(client.exchange(bind("find", "1"), EXECUTE, SYNC)).contains("D[found]");
+        client.run("BEGIN", "DECLARE c CURSOR FOR SELECT 7");
+        assertThat(client.exchange(bind("fetch"), EXECUTE, SYNC)).contains("D[7]");
     }
 
     @Test

@@ -438,7 +438,9 @@ public final class Classifier {
                         Set.of(),
                         custom,
                         Words.NONE,
-                        traits.contains(Trait.SETTINGS) ? source(start).footprint() : Footprint.NONE));
+                        traits.contains(Trait.SETTINGS)
+                                ? source(start).footprint().lasting()
+                                : Footprint.NONE));
     }
 
     private @Nullable String settingValue(int at) {

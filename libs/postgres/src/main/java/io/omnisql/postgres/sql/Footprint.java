@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * What some code may do to its session.
  *
  * @param settings the custom settings that it may change. Until it is {@link #bound}, a name can be a parameter such as {@code $1}
- * @param localSettings the settings that it may change for its transaction, in the same form, or {@link #ANY_SETTING}
+ * @param localSettings the settings that it may change for a while, to values that no survey sees, in the same form, or {@link #ANY_SETTING}
  * @param pin set if it may have effects that the node cannot name
  */
 public record Footprint(
@@ -46,7 +46,8 @@ public record Footprint(
         String folded = name.toLowerCase(Locale.ROOT);
         return folded.equals("seed")
                 ? of(Reason.FOREIGN_CODE)
-                : new Footprint(Set.of(Trait.SETTINGS), name.contains(".") ? Set.of(folded) : Set.of(), Set.of(), null);
+                : new Footprint(
+                        Set.of(Trait.SETTINGS), name.contains(".") ? Set.of(folded) : Set.of(), Set.of(folded), null);
     }
 
     /** That of a change of this setting which ends with the transaction. */
@@ -97,6 +98,11 @@ public record Footprint(
     /** This footprint if the values of the remaining parameters are unknown. */
     public Footprint unbound() {
         return settings.isEmpty() && localSettings.isEmpty() ? this : bound(number -> "");
+    }
+
+    /** This footprint without local settings, for a statement that only sets one value. */
+    Footprint lasting() {
+        return new Footprint(traits, settings, Set.of(), pin);
     }
 
     /** This footprint as that of the stored object with this raw name. */

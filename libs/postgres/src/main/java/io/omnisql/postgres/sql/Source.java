@@ -172,7 +172,7 @@ final class Source {
             Set<String> parameter = Set.of("$" + at(open + 2));
             return isLocal
                     ? Footprint.ofLocalSettings(parameter)
-                    : new Footprint(Set.of(Trait.SETTINGS), parameter, Set.of(), null);
+                    : new Footprint(Set.of(Trait.SETTINGS), parameter, parameter, null);
         }
         if (isLocal) {
             return Footprint.ofLocalSetting(Footprint.ANY_SETTING);

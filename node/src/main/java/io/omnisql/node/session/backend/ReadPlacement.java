@@ -60,8 +60,11 @@ public final class ReadPlacement {
             return false;
         }
         Target standby = targets.get(Site.STANDBY);
+        if (chosen != null && chosen.standby() != null) {
+            earlierIndex = Math.max(earlierIndex, state.seenIndex()); // It may have read at the primary meanwhile.
+        }
         if (standby != null && state.tieTo(standby) != Tie.NONE) {
-            return false; // If it takes no reads, the request goes to the primary, and that move unties the session.
+            return false; // If it takes no reads, the request goes to the primary.
         }
         ReadServer next;
         if (chosen == null || !members.takesReads(chosen)) {

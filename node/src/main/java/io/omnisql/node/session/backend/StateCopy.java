@@ -126,7 +126,7 @@ final class StateCopy {
     private static @Nullable Buffer defining(Prepared definition) {
         String sql = definition.sql();
         return sql == null
-                ? definition.parse()
+                ? definition.parseForCopy()
                 : new Script().prepare(sql, List.of()).execute(List.of()).closed();
     }
 

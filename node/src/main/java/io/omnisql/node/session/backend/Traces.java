@@ -4,6 +4,7 @@ import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.postgres.sql.Words;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,10 @@ final class Traces {
     private final Set<String> marks = new HashSet<>();
     private boolean isPrivate;
     private boolean hasChangedSettings;
+
+    /** Whether a SET has changed what names mean, to a value that no survey has seen. */
+    private boolean hasUnseenNames;
+
     private boolean hasShownProcessId;
     private boolean callsSequences;
     private boolean readsSequences;
@@ -50,6 +55,7 @@ final class Traces {
                     || !statement.routines().isEmpty()) {
                 mayHaveDrawn();
             }
+            isPrivate |= hasUnseenNames && !statement.names().words().equals(Words.NONE);
             if (kind == Kind.SET) {
                 addSet(statement);
             }
@@ -59,6 +65,7 @@ final class Traces {
     /** The node learns the value of a lasting SET from its survey. */
     private void addSet(Statement set) {
         if (set.has(Trait.SETTINGS) || set.has(Trait.RESETS)) {
+            hasUnseenNames |= set.has(Trait.SETTINGS) && isLasting(set.name());
             addSetting(set.name());
         } else {
             addLocalSetting(set.name());
@@ -76,6 +83,7 @@ final class Traces {
 
     /** The backend has these settings now. */
     void add(Map<String, String> settings) {
+        hasUnseenNames = false;
         settings.forEach((name, value) -> {
             if (OF_NAMES.contains(name)) {
                 mark(name + "=" + value);
@@ -86,8 +94,12 @@ final class Traces {
     }
 
     private void addLocalSetting(String name) {
-        isPrivate |= OF_NAMES.contains(name) || LASTING.contains(name);
+        isPrivate |= isLasting(name);
         addSetting(name);
+    }
+
+    private static boolean isLasting(String name) {
+        return OF_NAMES.contains(name) || LASTING.contains(name);
     }
 
     private void addSetting(String name) {

@@ -2,6 +2,8 @@ package io.omnisql.node.session.routing;
 
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.BackendMessage.Column;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.sql.Statement;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
@@ -70,9 +72,14 @@ public final class Prepared {
     public void described(Buffer message) {
         if (message.getByte(0) == 't' && parameters == null) {
             parameters = message.copy();
-        } else if (message.getByte(0) == 'T' && columns == null) {
+        } else if (message.getByte(0) == 'T' && columns == null && hasOwnColumns()) {
             columns = types(message);
         }
+    }
+
+    /** Those of FETCH and EXECUTE belong to a cursor or statement that may not exist at the time of a copy. */
+    private boolean hasOwnColumns() {
+        return statement.kind() != Statement.Kind.CURSOR && statement.kind() != Statement.Kind.EXECUTE;
     }
 
     /** Whether the client knows any of its types. */
@@ -93,6 +100,18 @@ public final class Prepared {
         return BackendMessage.columns(rowDescription).stream()
                 .mapToInt(Column::type)
                 .toArray();
+    }
+
+    /** The Parse message for another backend. PostgreSQL keeps the types of parameters that it has inferred, so it names them. */
+    public @Nullable Buffer parseForCopy() {
+        if (parse == null || parameters == null) {
+            return parse;
+        }
+        int name = Messages.text(parse, Frames.HEADER_BYTES).length() + 1;
+        int text = Messages.text(parse, Frames.HEADER_BYTES + name).length() + 1;
+        return Messages.end(Messages.begin('P')
+                .appendBuffer(parse, Frames.HEADER_BYTES, name + text)
+                .appendBuffer(Messages.body(parameters)));
     }
 
     boolean canBeCopied() {
