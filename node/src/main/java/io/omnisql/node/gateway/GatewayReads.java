@@ -19,8 +19,8 @@ record GatewayReads(Replication replication) {
     Offer offer(boolean takesReads) {
         Standby standby = replication.standby();
         Shown shown = shown(replication.appliedIndex());
-        boolean isSameRun = standby != null && standby.equals(replication.standby());
-        return new Offer(isSameRun ? standby.run() : null, shown, takesReads);
+        var run = standby != null && standby.equals(replication.standby()) ? standby.run() : null;
+        return new Offer(run, shown, takesReads);
     }
 
     /** A standby that has not reached the index in time says how far it is, which may be enough for some of the reads. */
@@ -46,11 +46,11 @@ record GatewayReads(Replication replication) {
     }
 
     private boolean runs(Await call) {
+        Primary primary = replication.primary();
+        Standby standby = replication.standby();
         return call.standby() == null
-                ? replication.primary() instanceof Primary primary
-                        && primary.term().id() == call.term()
-                : replication.standby() instanceof Standby standby
-                        && standby.run().equals(call.standby());
+                ? primary != null && primary.term().id() == call.term()
+                : standby != null && standby.run().equals(call.standby());
     }
 
     private static CompletionStage<Shown> refusal() {

@@ -248,7 +248,8 @@ final class Exchange {
             }
             name = Messages.text(lastBind, Frames.HEADER_BYTES + name.length() + 1);
         }
-        if (state.statements().all().get(RequestReader.truncated(name)) instanceof Prepared statement) {
+        Prepared statement = state.statements().all().get(RequestReader.truncated(name));
+        if (statement != null) {
             statement.described(description.bytes());
         }
     }

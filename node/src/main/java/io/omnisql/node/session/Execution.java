@@ -283,7 +283,8 @@ final class Execution {
     /** Continues a request that the thin path has sent, and of whose answer nothing has been taken. */
     void takeOver(ThinRequest sent) {
         recovery.attemptBegins(sent.sentNanos());
-        if (sent.watch() instanceof WatchedWrite watch) {
+        WatchedWrite watch = sent.watch();
+        if (watch != null) {
             recovery.watch(watch, Watch.Kind.WRITE, sent.run().settings().timeout());
         }
         Exchange exchange = begin(sent.run(), sent.target());

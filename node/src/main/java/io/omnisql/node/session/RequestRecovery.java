@@ -112,8 +112,9 @@ final class RequestRecovery {
     Future<Verdict> after(Exchange lost, Loss loss) {
         Duration runningTime = attemptLost();
         Target target = lost.target();
+        Buffer fatal = loss.fatal();
         if (target.server() instanceof Server.MemberStandby
-                && loss.fatal() instanceof Buffer fatal
+                && fatal != null
                 && BackendMessage.sqlState(fatal).equals(BackendErrors.SUSPECTED.sqlState())) {
             return Future.succeededFuture(new Suspect());
         }

@@ -211,7 +211,8 @@ class ReadServersTest {
         for (int millis = 0; millis < time.toMillis(); millis += 3) {
             nanos += Duration.ofMillis(3).toNanos();
             int session = millis / 3 % sessions.size();
-            if (servers.lessBusyThan(sessions.get(session)) instanceof ReadServer next) {
+            ReadServer next = servers.lessBusyThan(sessions.get(session));
+            if (next != null) {
                 servers.running(sessions.set(session, next).node()).decrementAndGet();
                 servers.running(next.node()).incrementAndGet();
                 moves++;

@@ -152,7 +152,9 @@ final class BackendPool {
         }
         isDeciding = true;
         try {
-            while (machine.next(System.nanoTime()) instanceof PoolMachine.Decision<Lease, BackendRequest> decision) {
+            for (var decision = machine.next(System.nanoTime());
+                    decision != null;
+                    decision = machine.next(System.nanoTime())) {
                 carryOut(decision);
             }
         } finally {

@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One session's wait for a backend of a {@link BackendPool}, until that is ready for the session. Event loop only. */
 final class BackendRequest {
-    private static final String HINT =
-            "Nothing was done. The pool of this session has %d backends, and %d of them belong to idle,"
-                    + " pinned sessions. \"omnisql sessions\" lists the sessions of all nodes.";
-
     /** How the session prepares a backend. */
     interface Purpose {
         /** That of the backends which it can take over; null for none. */
@@ -158,10 +154,14 @@ final class BackendRequest {
 
     private void giveUp() {
         pools.countTimeout();
-        fail(new SqlFailure(SqlError.withHint(
-                SqlState.TOO_MANY_CONNECTIONS,
-                "no backend became free within omnisql.timeout: pinned sessions and open transactions hold all of max_connections",
-                HINT.formatted(pool.backends(), pool.pinned()))));
+        fail(
+                new SqlFailure(
+                        SqlError.withHint(
+                                SqlState.TOO_MANY_CONNECTIONS,
+                                "no backend became free within omnisql.timeout: pinned sessions and open transactions hold all of max_connections",
+                                "Nothing was done. The pool of this session has " + pool.backends() + " backends, and "
+                                        + pool.pinned()
+                                        + " of them belong to idle, pinned sessions. \"omnisql sessions\" lists the sessions of all nodes.")));
         pool.decide();
     }
 

@@ -141,7 +141,8 @@ public final class Borrower {
     /** The session needs the backends that it still has. */
     public void retain() {
         for (Site site : SITES) {
-            if (leases.get(site) instanceof Lease lease) {
+            Lease lease = leases.get(site);
+            if (lease != null) {
                 lease.retain();
             }
         }
@@ -167,7 +168,8 @@ public final class Borrower {
             marks = Stream.concat(marks.stream(), traces.marks().stream()).collect(Collectors.toUnmodifiableSet());
         }
         boolean isPrivate = traces.isPrivate() || !state.isPinning() || marks.size() > MARKS_MAX;
-        lease.setKind(!isPrivate && lease.kind() instanceof SessionKind known ? known.with(marks) : null);
+        SessionKind known = lease.kind();
+        lease.setKind(!isPrivate && known != null ? known.with(marks) : null);
     }
 
     private Tie tieTo(Lease lease) {
@@ -231,7 +233,8 @@ public final class Borrower {
 
         @Override
         public @Nullable SessionKind kind() {
-            return last.checked() instanceof LastLogin.Checked checked ? checked.kind() : null;
+            LastLogin.Checked checked = last.checked();
+            return checked != null ? checked.kind() : null;
         }
 
         @Override
@@ -260,7 +263,8 @@ public final class Borrower {
         @Override
         public void finish(Targets.Opened opened, @Nullable Lease lease, boolean isNew) {
             take(opened, lease, isNew, true);
-            if (isNew && lease != null && lease.kind() instanceof SessionKind found) {
+            SessionKind found = kind;
+            if (isNew && lease != null && found != null) {
                 long version = lease.admitted().catalogVersion();
                 Map<String, String> reports = Map.copyOf(opened.target().reports());
                 last.set(

@@ -68,9 +68,10 @@ public final class LastStatement {
 
     /** The client has sent this request. */
     public void sent(PlainRequest request) {
+        Prepared unnamed = request.definition();
         if (request.isSimple()) {
             keep(request.bytes(), Frames.HEADER_BYTES, request.statement());
-        } else if (request.definition() instanceof Prepared unnamed) {
+        } else if (unnamed != null) {
             keepParse(Objects.requireNonNull(unnamed.parse()), request.statement());
         } else {
             bound(request.bytes());

@@ -31,9 +31,8 @@ public record Servers(Replication replication, PrimarySessions primary, Sockets 
     /** Opens a connection to a peer, on the caller's event loop. */
     public Future<Link> connect(NodeId peer) {
         Future<Link> link = replication.connect(peer).map(SocketLink::new);
-        return readServers() instanceof ReadServers members
-                ? link.map(opened -> new CountedLink(opened, members.running(peer)))
-                : link;
+        ReadServers members = readServers();
+        return members != null ? link.map(opened -> new CountedLink(opened, members.running(peer))) : link;
     }
 
     /** Null unless this node is a gateway. */

@@ -106,12 +106,12 @@ public final class Targets {
 
     /** A target that is not open yet. Its messages and its loss are not the client's before {@link #add}. */
     Target create(Server server) {
-        return new Target(loop, server, owner::handle);
+        return new Target(loop, server, event -> owner.handle(event));
     }
 
     /** Treats another client's former target like one from {@link #create}. */
     void supervise(Target target) {
-        target.setOwner(owner::handle);
+        target.setOwner(event -> owner.handle(event));
     }
 
     /** Starts the backend. Fails with {@link SqlFailure} if PostgreSQL refuses the client, otherwise if it is unavailable. */

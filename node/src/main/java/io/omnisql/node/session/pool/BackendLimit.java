@@ -111,7 +111,8 @@ final class BackendLimit {
             byPool.remove(place.pool);
         }
         count(place, -1);
-        if (used < placesMax && queue.poll() instanceof Request next) {
+        if (used < placesMax && !queue.isEmpty()) {
+            Request next = queue.remove();
             Place granted = add(new Place(next.pool, false));
             if (!next.answer.complete(Optional.of(granted))) {
                 remove(granted);

@@ -136,7 +136,7 @@ public final class PoolMachine<B, W> {
         }
     }
 
-    private LinkedHashMap<B, Idle<B>> listOf(Tie tie) {
+    private Map<B, Idle<B>> listOf(Tie tie) {
         return switch (tie) {
             case ABANDONED -> abandoned;
             case NONE, ANNOUNCED -> idle;
@@ -220,7 +220,8 @@ public final class PoolMachine<B, W> {
 
     private @Nullable Decision<B, W> whenFree(Waiting<W> first, long now) {
         for (Idle<B> each : abandoned.values()) {
-            if (firstOf(each.kind) instanceof Waiting<W> user) {
+            Waiting<W> user = firstOf(each.kind);
+            if (user != null) {
                 return reuse(user, each);
             }
         }
@@ -228,7 +229,8 @@ public final class PoolMachine<B, W> {
             return start(first, Ticket.Mode.TRY, now);
         }
         for (Idle<B> each : idle.values()) {
-            if (each.tie == Tie.NONE && firstOf(each.kind) instanceof Waiting<W> user) {
+            Waiting<W> user = each.tie == Tie.NONE ? firstOf(each.kind) : null;
+            if (user != null) {
                 return reuse(user, each);
             }
         }
@@ -258,8 +260,7 @@ public final class PoolMachine<B, W> {
         return null;
     }
 
-    private @Nullable Decision<B, W> take(
-            LinkedHashMap<B, Idle<B>> list, Waiting<W> first, boolean canStart, long now) {
+    private @Nullable Decision<B, W> take(Map<B, Idle<B>> list, Waiting<W> first, boolean canStart, long now) {
         for (Idle<B> each : list.values()) {
             if (first.kind == null || !isAvailable(each, first.since, now)) {
                 break; // The later ones have been idle for less time.
@@ -275,7 +276,8 @@ public final class PoolMachine<B, W> {
             if (canStart && mayClose(each, first.since, now)) {
                 return close(each, now);
             }
-            if (firstOf(each.kind) instanceof Waiting<W> user && isAvailable(each, user.since, now)) {
+            Waiting<W> user = firstOf(each.kind);
+            if (user != null && isAvailable(each, user.since, now)) {
                 return reuse(user, each);
             }
         }
@@ -294,7 +296,8 @@ public final class PoolMachine<B, W> {
      * one at a time, because otherwise the kinds would take all from each other in turn.
      */
     private boolean mayClose(Idle<B> backend, long waitingSince, long now) {
-        if (firstOf(backend.kind) instanceof Waiting<W> user) {
+        Waiting<W> user = firstOf(backend.kind);
+        if (user != null) {
             long overtaken = user.since - waitingSince;
             return overtaken >= OVERTAKEN_MAX || (overtaken >= GRACE && (!hasClosed || now - closedAt >= GRACE));
         }

@@ -115,10 +115,10 @@ public final class RequestReader {
         }
         Buffer all = input.peekUnread();
         return switch (input.nextType()) {
-            case 'B' ->
-                PlainRequest.boundStatement(all, 0) instanceof String name
-                        ? PlainRequest.of(statement(name), all, null)
-                        : null;
+            case 'B' -> {
+                String name = PlainRequest.boundStatement(all, 0);
+                yield name == null ? null : PlainRequest.of(statement(name), all, null);
+            }
             case 'Q' -> size == all.length() ? peekText(queryText(all), all, null, dialect) : null;
             case 'P' -> {
                 Buffer parse = all.slice(0, size);

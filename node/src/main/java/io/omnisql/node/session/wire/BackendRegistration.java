@@ -27,7 +27,8 @@ final class BackendRegistration extends ChannelInboundHandlerAdapter {
 
     /** Call it before the StartupMessage is sent. It does nothing for a session without an address. */
     static void install(Channel backend, Buffer startup, ClientLog log) {
-        if (Startup.ownParameters(startup).get(Startup.CLIENT_ADDRESS) instanceof String address) {
+        String address = Startup.ownParameters(startup).get(Startup.CLIENT_ADDRESS);
+        if (address != null) {
             backend.pipeline().addFirst(new BackendRegistration(log, address));
         }
     }

@@ -168,7 +168,7 @@ class PoolSimulationTest {
         }
 
         private void decide(PoolMachine<Backend, Client> pool) {
-            while (pool.next(now) instanceof PoolMachine.Decision<Backend, Client> decision) {
+            for (var decision = pool.next(now); decision != null; decision = pool.next(now)) {
                 switch (decision) {
                     case PoolMachine.Start<Backend, Client> start -> after(1, () -> admit(start));
                     case PoolMachine.Reuse(Client client, Backend backend) -> {

@@ -59,7 +59,8 @@ final class Pressure implements Feature {
     }
 
     private void close(int client) throws SQLException {
-        if (sessions.remove(client) instanceof Connection session) {
+        Connection session = sessions.remove(client);
+        if (session != null) {
             session.close();
         }
     }
