@@ -130,8 +130,8 @@ data:
   node.properties: |
     omnisql.gateway.members=orders-0.orders-peers.demo.svc:7000,orders-1.orders-peers.demo.svc:7000,orders-2.orders-peers.demo.svc:7000
     omnisql.peer.tls-configuration-name=cluster
-    omnisql.sql.max-clients=500
     omnisql.sql.default-read-level=leader
+    omnisql.sql.max-clients=500
     omnisql.sql.tls-configuration-name=cluster
     omnisql.sql.tls-required=true
     quarkus.http.insecure-requests=disabled
@@ -268,7 +268,7 @@ spec:
   template:
     metadata:
       annotations:
-        omnisql.io/settings: "6551115fccca4e5d"
+        omnisql.io/settings: "0bd47083f46f9f30"
       labels:
         app.kubernetes.io/component: "gateway"
         app.kubernetes.io/instance: "orders"
