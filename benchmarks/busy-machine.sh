@@ -5,7 +5,7 @@
 # Environment variables and their defaults:
 #   DURATION=600      seconds of load
 #   BUSY_PER_CORE=3   busy processes for each core
-#   NODE_NICE=10      nice value of each node's Java process as a whole. 10 is a tenth of a busy process's weight, like a request of 100m
+#   NODE_NICE=0       nice value of each node's Java process as a whole. 10 is a tenth of a busy process's weight, like a request of 100m
 #   PAUSE_MAX=10      limit for the longest pause, in seconds
 set -euo pipefail
 shopt -s inherit_errexit
@@ -15,7 +15,7 @@ port_offset=9350
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 duration=${DURATION:-600}
-nice=${NODE_NICE:-10}
+nice=${NODE_NICE:-0}
 busy=()
 clients=()
 declare -A addresses lines_before
@@ -84,11 +84,11 @@ end_processes
 new_log_lines >"$work/events.log"
 
 commits=$(commit_times | wc -l)
-pause=$({ echo "$begin" && commit_times && echo "$end"; } | sort -n |
-  awk 'NR > 1 && $1 - last > longest { longest = $1 - last } { last = $1 } END { printf "%.1f", longest }')
+read -r pause paused_at < <({ echo "$begin" && commit_times && echo "$end"; } | sort -n |
+  awk -v begin="$begin" 'NR > 1 && $1 - last > longest { longest = $1 - last; at = last - begin } { last = $1 } END { printf "%.1f %d\n", longest, at }')
 ballots=$(awk '/Role changed/ && match($0, /ballot=.* leader=/) && !seen[substr($0, RSTART, RLENGTH)]++ { n++ } END { print n + 0 }' "$work/events.log")
 snapshots=$(count_steps snapshot-fetched)
-echo "$commits commits in $duration s, longest pause $pause s, load average $load_average"
+echo "$commits commits in $duration s, longest pause $pause s from second $paused_at on, load average $load_average"
 echo "$ballots new ballots, $(count_steps term-opened) new terms, $(count_steps rewind-recorded) rewinds, $snapshots snapshots"
 machine
 
