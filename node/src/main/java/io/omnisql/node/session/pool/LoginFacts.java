@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
@@ -16,6 +17,10 @@ import org.jboss.logging.Logger;
 final class LoginFacts implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(LoginFacts.class);
     private static final int CACHED_MAX = 1_000;
+
+    /** One for each backend of the largest max_connections. */
+    static final int QUEUED_MAX = 10_000;
+
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
     private static final String QUERY = """
@@ -42,7 +47,12 @@ final class LoginFacts implements AutoCloseable {
 
     private final Replication replication;
     private final Map<Key, CompletableFuture<Facts>> cache = new ConcurrentHashMap<>();
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(
+    private final ExecutorService thread = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(QUEUED_MAX),
             Thread.ofPlatform().name("login-facts").daemon().factory());
 
     LoginFacts(Replication replication) {
@@ -75,7 +85,7 @@ final class LoginFacts implements AutoCloseable {
                 .completeOnTimeout(Facts.UNKNOWN, ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS);
         try {
             thread.execute(() -> facts.complete(facts.isDone() ? Facts.UNKNOWN : query(key)));
-        } catch (RejectedExecutionException closed) {
+        } catch (RejectedExecutionException fullOrClosed) {
             facts.complete(Facts.UNKNOWN);
         }
         return facts;
