@@ -62,6 +62,9 @@ final class Execution {
     /** The node runs statements of its own, or the client's within a keyed write at this target. */
     private record Calling(@Nullable Target keyed) implements Step {}
 
+    /** The node prepares a statement that the request uses, which may wait for a lock. */
+    private record Defining(Target target) implements Step {}
+
     /** The node runs the earlier requests of the block again. */
     private record Replaying(BlockReplay replay) implements Step {}
 
@@ -225,7 +228,37 @@ final class Execution {
                 transaction = failed.succeeded() ? new Transaction.Block(target, 'E') : transaction;
                 dispatch();
             });
-        } else if (run.delivery() == Delivery.KEYED || hidesKeyedWrite(run)) {
+        } else if (state.hasRefusedStatements() && transaction.status() != 'E') {
+            define(run, new RefusedStatements(state, request, target));
+        } else {
+            deliver(run, target);
+        }
+    }
+
+    private void define(Route.Run run, RefusedStatements refused) {
+        Target target = refused.target();
+        Future<@Nullable SqlError> defined = refused.prepareNext(run, isInBlock());
+        if (defined == null) {
+            deliver(run, target);
+            return;
+        }
+        await(
+                new Defining(target),
+                defined,
+                refusal -> call(cancelling, _ -> {
+                    SqlError error = refusal.result();
+                    if (isCancelled || target.loss() != null) {
+                        dispatch();
+                    } else if (error != null) {
+                        giveUp(error);
+                    } else {
+                        define(run, refused);
+                    }
+                }));
+    }
+
+    private void deliver(Route.Run run, Target target) {
+        if (run.delivery() == Delivery.KEYED || hidesKeyedWrite(run)) {
             runKeyed(run, target);
         } else {
             send(run, target);
@@ -689,6 +722,7 @@ final class Execution {
         Target target = switch (step) {
             case Running running -> running.exchange.target();
             case Calling calling -> calling.keyed;
+            case Defining defining -> defining.target;
             case Preparing _, Replaying _, Ended _ -> null;
         };
         if (step instanceof Replaying(BlockReplay replay)) {
@@ -737,6 +771,8 @@ final class Execution {
     void clientGone() {
         if (step instanceof Running running && !running.exchange.effects().mayCommit()) {
             var _ = running.exchange.target().cancel();
+        } else if (step instanceof Defining(Target target)) {
+            var _ = target.cancel();
         }
     }
 

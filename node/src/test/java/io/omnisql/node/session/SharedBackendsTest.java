@@ -21,6 +21,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,6 +78,12 @@ class SharedBackendsTest {
                 "CREATE FUNCTION add_row() RETURNS void LANGUAGE sql AS 'INSERT INTO t DEFAULT VALUES'",
                 "CREATE FUNCTION own_process() RETURNS int LANGUAGE sql AS 'SELECT pg_backend_pid()'",
                 "CREATE FUNCTION planned_time() RETURNS timestamptz LANGUAGE plpgsql AS $$BEGIN RETURN 'now'::timestamptz; END$$",
+                "CREATE FUNCTION scratch() RETURNS void LANGUAGE plpgsql AS 'BEGIN CREATE TEMP TABLE x () ON COMMIT DROP; END'",
+                "CREATE FUNCTION refused() RETURNS void LANGUAGE plpgsql AS $$BEGIN PERFORM local_tenant(); RAISE SQLSTATE '25006'; END$$",
+                "CREATE FUNCTION folded_memory() RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT current_setting('work_mem')$$",
+                "CREATE FUNCTION planned_memory() RETURNS text LANGUAGE plpgsql AS $$BEGIN RETURN (SELECT folded_memory() FROM pg_am LIMIT 1); END$$",
+                "CREATE SCHEMA shop CREATE TABLE item (n int)",
+                "INSERT INTO shop.item VALUES (7)",
                 "CREATE SCHEMA whole CREATE TABLE price (p int)",
                 "CREATE SCHEMA exact CREATE TABLE price (p numeric)",
                 "CREATE TABLE price (p int)",
@@ -99,6 +108,7 @@ class SharedBackendsTest {
                 superuser,
                 "ALTER ROLE " + ROLE + " LOGIN CONNECTION LIMIT -1",
                 "ALTER ROLE " + ROLE + " RESET ALL",
+                "ALTER DATABASE " + TestCluster.DATABASE + " CONNECTION LIMIT -1",
                 "DROP EVENT TRIGGER IF EXISTS greeting");
         postgres.connect().close(); // Only a login notes that the database has no trigger any more.
         until(() -> backendsOfClients() == 0);
@@ -122,6 +132,21 @@ class SharedBackendsTest {
 
     private static void until(Callable<Boolean> condition) {
         await().atMost(TestCluster.TIMEOUT).pollInterval(Duration.ofMillis(5)).until(condition);
+    }
+
+    private static void awaitWaitForALock() {
+        until(() -> !TestCluster.query(superuser, "SELECT FROM pg_locks WHERE NOT granted")
+                .isEmpty());
+    }
+
+    /** Returns the process that two logins have shared. A login that PostgreSQL has checked counts only for a second. */
+    private String awaitSharedLogin() {
+        return await().atMost(TestCluster.TIMEOUT)
+                .pollInterval(Duration.ofMillis(5))
+                .until(
+                        () -> List.of(open(LEADER).value(PROCESS), open(LEADER).value(PROCESS)),
+                        both -> both.getFirst().equals(both.getLast()))
+                .getFirst();
     }
 
     private void awaitWaiting(int node, int count) {
@@ -168,6 +193,8 @@ class SharedBackendsTest {
             BEGIN; SET search_path = exact; SELECT public.typed(); ROLLBACK ~ SELECT typed()
             SELECT set_config('search_path', 'exact', false); SELECT public.typed(); RESET search_path ~ SELECT typed()
             SELECT 1 INTO TEMP x; DROP TABLE x                 ~ SELECT pg_my_temp_schema()
+            SELECT scratch()                                   ~ SELECT pg_my_temp_schema()
+            BEGIN; CREATE FUNCTION once() RETURNS int SET app.tenant = 'a' RETURN 1; SELECT once(); ROLLBACK ~ SHOW app.tenant
             """)
     void nothingPassesToTheNextClient(String change, String probe) throws IOException {
         WireClient other = open(LEADER);
@@ -177,6 +204,88 @@ class SharedBackendsTest {
         first.run(change);
 
         assertThat(other.query(probe)).isEqualTo(before);
+    }
+
+    @Test
+    void roleDoesNotPassToAClientThatHadItEarlier() throws IOException {
+        WireClient former = open(LEADER);
+        WireClient current = open(LEADER);
+        former.run("SET ROLE reader", "RESET ROLE");
+        current.run("SET ROLE reader");
+        String process = current.value("SELECT pid FROM pg_locks WHERE relation = 'pg_locks'::regclass");
+
+        assertThat(former.value("SELECT current_user")).isEqualTo(ROLE);
+        assertThat(former.value(PROCESS)).isEqualTo(process);
+    }
+
+    @Test
+    void roleOfTheLoginOutlastsAReset() throws IOException {
+        WireClient other = open(LEADER, "role=reader");
+        open(LEADER, "role=reader");
+
+        assertThat(other.value("SELECT current_user")).isEqualTo("reader");
+        assertThat(cluster.server(LEADER).backends().reused()).isOne();
+    }
+
+    @Test
+    void startupParametersDoNotPassToTheNextClient() throws IOException {
+        WireClient other = open(LEADER);
+        open(LEADER, "work_mem=9MB");
+
+        assertThat(other.value("SHOW work_mem")).isEqualTo("4MB");
+    }
+
+    @Test
+    void searchPathOfAnEarlierLoginDoesNotPassToTheNextClient() throws Exception {
+        change("ALTER ROLE " + ROLE + " SET search_path = exact");
+        WireClient early = open(LEADER);
+        change("ALTER ROLE " + ROLE + " RESET ALL");
+        WireClient late = open(LEADER);
+
+        assertThat(early.value("SHOW search_path")).isEqualTo("exact");
+        assertThat(late.value("SHOW search_path")).contains("public");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 64", "5, 60"})
+    void settingBeyondTheNamesThatTheNodeKeepsIsNotDefinedForTheNextClient(int transactions, int names)
+            throws IOException {
+        WireClient other = open(LEADER);
+        WireClient first = open(LEADER);
+        String settings = "";
+        for (int i = 0; i < transactions; i++) {
+            settings = IntStream.range(i * names, (i + 1) * names)
+                    .mapToObj("SET LOCAL app.n%d = 1; "::formatted)
+                    .collect(Collectors.joining());
+            other.run(settings);
+            first.run(settings);
+        }
+
+        first.run(settings + "SET LOCAL app.tenant = 'a'");
+
+        assertThat(other.value(TENANT)).isEqualTo("null");
+    }
+
+    @Test
+    void settingOfAnAttemptThatAStandbyHasRefusedIsNotDefinedForTheNextClient() throws IOException {
+        WireClient other = open(FOLLOWER, "omnisql.read_level=local");
+        WireClient first = open(FOLLOWER, "omnisql.read_level=local");
+
+        assertThat(first.query("SELECT refused()")).contains("E[25006");
+
+        assertThat(other.value(TENANT)).isEqualTo("null");
+    }
+
+    @Test
+    void statementsOfOneNameKeepTheirTexts() throws IOException {
+        List<WireClient> all = List.of(open(LEADER), open(LEADER));
+        for (int i = 0; i < 2; i++) {
+            all.get(i).run("PREPARE mine AS SELECT " + i);
+        }
+
+        for (int i = 0; i < 4; i++) {
+            assertThat(all.get(i % 2).value("EXECUTE mine")).isEqualTo(String.valueOf(i % 2));
+        }
     }
 
     @Test
@@ -229,6 +338,16 @@ class SharedBackendsTest {
             String transaction = "BEGIN; SET LOCAL app.tenant = '" + i % 2 + "'; SELECT planned_tenant(); COMMIT";
             assertThat(all.get(i % 2).query(transaction)).contains("D[" + i % 2 + "]");
         }
+    }
+
+    @Test
+    void plansOfFunctionsDoNotKeepSettingsThatAQueryHasChanged() throws IOException {
+        WireClient other = open(LEADER);
+        String update = "UPDATE pg_settings SET setting = '9MB' WHERE name = 'work_mem'";
+
+        open(LEADER).run("BEGIN; " + update + "; SELECT planned_memory(); ROLLBACK");
+
+        assertThat(other.value("SELECT planned_memory()")).isEqualTo("4MB");
     }
 
     @Test
@@ -292,6 +411,112 @@ class SharedBackendsTest {
         assertThat(client.exchange(bind("find", "1"), EXECUTE, SYNC)).contains("D[found]");
         client.run("BEGIN", "DECLARE c CURSOR FOR SELECT 7");
         assertThat(client.exchange(bind("fetch"), EXECUTE, SYNC)).contains("D[7]");
+    }
+
+    @Test
+    void statementOfAClientThatKnowsLaterTypesDoesNotStandForAnEarlierOne() throws Exception {
+        change("CREATE TABLE retyped AS SELECT 1 AS n", "GRANT SELECT ON retyped TO PUBLIC");
+        WireClient early = open(LEADER);
+        WireClient late = open(LEADER);
+        var parse = new Parse("same", "TABLE retyped", List.of());
+        var find = new Parse("find", "SELECT FROM retyped WHERE n = $1", List.of());
+        ClientMessage[] both = {
+            parse, new Describe(Target.STATEMENT, "same"), find, new Describe(Target.STATEMENT, "find"), SYNC
+        };
+        early.exchange(both);
+        change("ALTER TABLE retyped ALTER n TYPE float4");
+
+        late.exchange(both);
+
+        assertThat(early.exchange(bind("same"), EXECUTE, SYNC)).startsWith("E[26000");
+        assertThat(early.value("SELECT parameter_types FROM pg_prepared_statements WHERE name = 'find'"))
+                .isEqualTo("{integer}");
+    }
+
+    @Test
+    void statementDoesNotKeepALiteralAsAnotherClientsSettingsHaveReadIt() throws IOException {
+        List<WireClient> all = List.of(open(LEADER), open(LEADER));
+        for (int i = 0; i < 2; i++) {
+            all.get(i)
+                    .run(
+                            "SET TimeZone = " + i,
+                            "PREPARE same AS SELECT extract(hour FROM '2000-01-01 12:00'::timestamptz)");
+        }
+
+        for (int i = 0; i < 4; i++) {
+            assertThat(all.get(i % 2).value("EXECUTE same")).isEqualTo("12");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
+    void statementsWorkUnderTheSearchPathOfTheirTransactions(int node) throws IOException {
+        WireClient other = open(node);
+        WireClient client = open(node);
+        client.run("BEGIN", "SET LOCAL search_path = shop", "PREPARE named AS TABLE item");
+        client.exchange(new Parse("mine", "TABLE item", List.of()), new Describe(Target.STATEMENT, "mine"), SYNC);
+        client.exchange(new Parse("last", "SELECT 1", List.of()), SYNC);
+        client.run("COMMIT");
+
+        for (int i = 0; i < 2; i++) {
+            other.run("SELECT 1");
+            client.run("BEGIN", "SET LOCAL search_path = shop");
+            assertThat(client.exchange(bind("last"), EXECUTE, SYNC)).isEqualTo("2 D[1] C[SELECT 1] Z[T]");
+            assertThat(client.exchange(bind("mine"), EXECUTE, SYNC)).isEqualTo("2 D[7] C[SELECT 1] Z[T]");
+            assertThat(client.query("EXECUTE named")).isEqualTo("T D[7] C[SELECT 1] Z[T]");
+            assertThat(client.query("COMMIT")).isEqualTo("C[COMMIT] Z[I]");
+        }
+    }
+
+    @Test
+    void statementWhoseTableIsMissingFailsAsInPostgresUntilItIsBack() throws Exception {
+        String[] create = {"CREATE TABLE fleeting AS SELECT 7 AS n", "GRANT SELECT ON fleeting TO PUBLIC"};
+        change(create);
+        WireClient other = open(LEADER);
+        WireClient client = open(LEADER);
+        client.run("PREPARE mine AS TABLE fleeting", "PREPARE unwanted AS TABLE fleeting");
+        other.run("SELECT 1");
+        change("DROP TABLE fleeting");
+
+        client.run("BEGIN", "DEALLOCATE unwanted");
+        assertThat(client.query("SAVEPOINT own; EXECUTE mine")).startsWith("C[SAVEPOINT] E[26000");
+        client.run("ROLLBACK TO own");
+        assertThat(client.query("EXECUTE mine")).startsWith("E[42P01").endsWith("Z[E]");
+        client.run("ROLLBACK");
+        assertThat(client.exchange(bind("mine"), EXECUTE, SYNC))
+                .startsWith("E[42P01")
+                .endsWith("Z[I]");
+        change(create);
+
+        assertThat(client.value("EXECUTE mine")).isEqualTo("7");
+        assertThat(client.query("EXECUTE unwanted")).startsWith("E[26000");
+    }
+
+    @Test
+    void lockedTableDelaysOnlyTheStatementsThatUseIt() throws Exception {
+        WireClient other = open(LEADER);
+        WireClient client = open(LEADER);
+        client.exchange(new Parse("mine", "TABLE shop.item", List.of()), SYNC);
+        other.run("SELECT 1");
+
+        try (Connection migration = postgres.connect()) {
+            TestCluster.execute(migration, "BEGIN", "LOCK shop.item");
+            assertThat(client.value("SHOW lock_timeout")).isEqualTo("0");
+
+            client.run("SET lock_timeout = '10ms'");
+            assertThat(client.exchange(bind("mine"), EXECUTE, SYNC)).startsWith("E[55P03");
+            client.run("RESET lock_timeout", "BEGIN");
+            client.send(bind("mine"), EXECUTE, SYNC);
+            awaitWaitForALock();
+            WireClient.cancel(cluster.port(LEADER), client.key());
+            assertThat(client.answer()).startsWith("E[57014").endsWith("Z[E]");
+
+            client.run("ROLLBACK");
+            client.send(bind("mine"), EXECUTE, SYNC);
+            awaitWaitForALock();
+        }
+
+        assertThat(client.answer()).isEqualTo("2 D[7] C[SELECT 1] Z[I]");
     }
 
     @Test
@@ -376,12 +601,72 @@ class SharedBackendsTest {
 
     @Test
     void loginTakesABackendOverOnlyWhileNoCatalogHasChanged() throws Exception {
-        // A login that PostgreSQL has checked counts only for a second.
-        until(() -> open(LEADER).value(PROCESS).equals(open(LEADER).value(PROCESS)));
+        awaitSharedLogin();
 
         change("ALTER ROLE " + ROLE + " NOLOGIN");
 
         assertThatThrownBy(() -> open(LEADER)).hasMessageStartingWith("28000");
+    }
+
+    @Test
+    void loginTakesABackendOverOnlyForASecondAfterPostgresHasCheckedOne() throws IOException {
+        String process = awaitSharedLogin();
+
+        assertThat(clients.getLast().isSilentFor(Duration.ofMillis(1_100))).isTrue();
+
+        assertThat(open(LEADER).value(PROCESS)).isNotEqualTo(process);
+    }
+
+    @Test
+    void loginLearnsTheSettingsOfAReload() throws Exception {
+        awaitSharedLogin();
+        try {
+            reloadWithIterations(4_097);
+
+            assertThat(open(LEADER).reported("scram_iterations")).isEqualTo("4097");
+        } finally {
+            reloadWithIterations(4_096);
+        }
+    }
+
+    @Test
+    void backendThatReportsOtherSettingsThanItsNextClientKnowsIsClosed() throws Exception {
+        WireClient other = open(LEADER);
+        String process = open(LEADER).value(PROCESS);
+        try {
+            reloadWithIterations(4_097);
+
+            assertThat(other.value(PROCESS)).isNotEqualTo(process);
+        } finally {
+            reloadWithIterations(4_096);
+        }
+    }
+
+    /** A new session has the value only after the postmaster has signalled all others. */
+    private static void reloadWithIterations(int iterations) throws SQLException {
+        TestCluster.execute(superuser, "ALTER SYSTEM SET scram_iterations = " + iterations, "SELECT pg_reload_conf()");
+        until(() -> {
+            try (Connection fresh = postgres.connectAsSuperuser(TestCluster.DATABASE)) {
+                return TestCluster.query(fresh, "SHOW scram_iterations").equals(List.of(String.valueOf(iterations)));
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PREPARE mine AS SELECT 1", "BEGIN", "LISTEN news"})
+    void frequentLoginsFindNothingOfTheirPredecessors(String leftover) throws Exception {
+        cluster.close();
+        cluster = ScriptedCluster.withBackends(postgres, 10);
+        String state = "SELECT name FROM pg_prepared_statements UNION SELECT pg_listening_channels()";
+
+        var logins = new AtomicInteger();
+        until(() -> {
+            try (WireClient client = cluster.open(LEADER)) {
+                assertThat(client.query(state)).isEqualTo("T C[SELECT 0] Z[I]");
+                client.run(logins.incrementAndGet() % 2 == 0 ? leftover : "SELECT 1");
+            }
+            return cluster.server(LEADER).backends().reused() >= 6;
+        });
     }
 
     @Test
@@ -441,16 +726,23 @@ class SharedBackendsTest {
         awaitWaiting(FOLLOWER, 1);
 
         try (WireClient chief = WireClient.open(cluster.port(FOLLOWER), "chief", TestCluster.DATABASE)) {
-            assertThat(chief.value("SELECT 1")).isEqualTo("1");
+            String process = chief.value(PROCESS);
+            assertThat(waiter.isSilentFor(MOMENT)).isTrue();
+            assertThat(chief.value(PROCESS)).isEqualTo(process);
         }
         assertThat(cluster.server(LEADER).verifier(ROLE)).succeedsWithin(TestCluster.TIMEOUT);
         assertThat(waiter.isSilentFor(MOMENT)).isTrue();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ALTER ROLE " + ROLE + " CONNECTION LIMIT 5", """
+    @ValueSource(
+            strings = {
+                "ALTER ROLE " + ROLE + " CONNECTION LIMIT 5",
+                "ALTER DATABASE " + TestCluster.DATABASE + " CONNECTION LIMIT 5",
+                """
         CREATE OR REPLACE FUNCTION greet() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END';
-        CREATE EVENT TRIGGER greeting ON login EXECUTE FUNCTION greet()"""})
+        CREATE EVENT TRIGGER greeting ON login EXECUTE FUNCTION greet()"""
+            })
     void clientsThatPostgresMustSeeKeepTheirBackends(String rule) throws Exception {
         change(rule);
         open(LEADER);
@@ -481,8 +773,7 @@ class SharedBackendsTest {
         WireClient next = open(LEADER);
         TestCluster.execute(superuser, "SELECT pg_advisory_lock(7)");
         next.start("SELECT pg_advisory_xact_lock(7)");
-        until(() -> !TestCluster.query(superuser, "SELECT FROM pg_locks WHERE NOT granted")
-                .isEmpty());
+        awaitWaitForALock();
 
         WireClient.cancel(cluster.port(LEADER), former.key());
         former.start("SELECT 1");
@@ -493,6 +784,21 @@ class SharedBackendsTest {
         TestCluster.execute(superuser, "SELECT pg_advisory_unlock(7)");
         assertThat(next.answer()).endsWith("C[SELECT 1] Z[I]");
         assertThat(former.value("SELECT 1")).isEqualTo("1");
+    }
+
+    @Test
+    void backendThatHasGotACancelRequestServesNoOtherClient() throws IOException {
+        WireClient other = open(LEADER);
+        WireClient first = open(LEADER);
+        String process = first.value(PROCESS);
+        first.start("SELECT pg_sleep(60)");
+        until(() -> !TestCluster.query(superuser, "SELECT FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
+                .isEmpty());
+
+        WireClient.cancel(cluster.port(LEADER), first.key());
+
+        assertThat(first.answer()).contains("E[57014");
+        assertThat(other.value(PROCESS)).isNotEqualTo(process);
     }
 
     @ParameterizedTest

@@ -184,12 +184,12 @@ public record Statement(
                 && MAY_INSERT_NOTHING.stream().noneMatch(words::has);
     }
 
-    /** This EXECUTE as the statement that it runs. */
+    /** This EXECUTE as the statement that it runs. It keeps its name. */
     public Statement executing(Statement prepared) {
         return new Statement(
                 prepared.kind,
                 union(traits, prepared.traits),
-                "",
+                name,
                 null,
                 null,
                 hints.isEmpty() ? prepared.hints : hints,

@@ -84,6 +84,9 @@ public final class SessionState {
     private boolean isStateLost;
     private @Nullable Target last;
     private boolean hasLastAllStatements = true;
+    /** Whether the last target has refused a prepared statement. */
+    private boolean hasRefusedStatements;
+
     private long writtenIndex;
     private long seenIndex;
 
@@ -395,10 +398,15 @@ public final class SessionState {
                 && target.settings().equals(changed);
     }
 
-    /** Whether the node knows the target's current stored code, and the statement reaches none that may affect the session. */
+    /**
+     * Whether the target has all prepared statements, the node knows its current stored code, and the statement reaches none that may affect
+     * the session.
+     */
     public boolean isHarmlessAt(Target target, Statement statement) {
         StoredCode code = cache(target.site()).current(target);
-        return code != null && code.behind(statement.names().words()).equals(Footprint.NONE);
+        return code != null
+                && !hasRefusedStatements
+                && code.behind(statement.names().words()).equals(Footprint.NONE);
     }
 
     /** Whether a transaction can begin at this target without {@link #readCodeAhead}. */
@@ -496,6 +504,40 @@ public final class SessionState {
         Prepared _ = definition == null
                 ? target.statements().remove(name)
                 : target.statements().put(name, definition);
+        recountRefused(target);
+    }
+
+    /** Whether a target that has got the session's state may lack a prepared statement. */
+    public boolean hasRefusedStatements() {
+        return hasRefusedStatements;
+    }
+
+    /** Whether the session has a prepared statement of this name that the target lacks. */
+    public boolean isRefusedAt(Target target, String name) {
+        Prepared definition = statements.all().get(name);
+        return definition != null && !definition.equals(target.statements().get(name));
+    }
+
+    /**
+     * Gives the target a statement that it {@link #isRefusedAt has refused}. The result is the error if it refuses again.
+     *
+     * @param start what precedes a request at this target
+     */
+    public Future<@Nullable SqlError> prepareAgain(
+            Target target, String name, Buffer start, boolean isInBlock, Duration limit) {
+        Prepared definition = Objects.requireNonNull(statements.all().get(name));
+        return StateCopy.statement(target, name, definition, start, isInBlock, limit)
+                .andThen(_ -> recountRefused(target));
+    }
+
+    /** Lets a DEALLOCATE succeed for a statement that the target {@link #isRefusedAt has refused}. */
+    public Future<?> prepareDeallocation(Target target, String name, Duration limit) {
+        hasLastAllStatements = false;
+        return StateCopy.placeholder(target, name, limit);
+    }
+
+    private void recountRefused(Target target) {
+        hasRefusedStatements = hasRefusedStatements && !target.statements().equals(statements.all());
     }
 
     /** Like {@link #prepared}, for a message that the node has answered itself. The next target gets the statement. */
@@ -508,6 +550,7 @@ public final class SessionState {
     public void deallocatedAll(Target target) {
         statements.removeNamed();
         target.statements().keySet().removeIf(name -> !name.isEmpty());
+        recountRefused(target);
     }
 
     /** The client has got all answers so far. */
@@ -599,6 +642,7 @@ public final class SessionState {
                 .onSuccess(ignored -> {
                     last = target;
                     hasLastAllStatements = true;
+                    hasRefusedStatements = !target.statements().equals(statements.all());
                 });
     }
 

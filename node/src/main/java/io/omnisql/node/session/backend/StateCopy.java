@@ -3,13 +3,15 @@ package io.omnisql.node.session.backend;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.Site;
+import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.SqlError;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Iterator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +30,16 @@ final class StateCopy {
     private static final Buffer CONFIRMATION = FrontendMessage.parse("omnisql:copied", "", List.of())
             .appendBuffer(FrontendMessage.describe('S', "omnisql:copied"))
             .appendBuffer(FrontendMessage.close('S', "omnisql:copied"));
+
+    /** A request must not wait for a lock on a table that only another statement of its session names. */
+    private static final Buffer WITHOUT_WAITING = Script.readCommitted()
+            .add("SELECT pg_catalog.set_config('lock_timeout', '1ms', true)")
+            .closed();
+
+    private static final String SAVEPOINT = "SAVEPOINT \"omnisql:node\"";
+
+    /** A prepared statement, with the messages that define and confirm it. */
+    private record Definition(String name, Prepared prepared, Buffer messages) {}
 
     private StateCopy() {}
 
@@ -93,65 +105,119 @@ final class StateCopy {
                 .mapEmpty();
     }
 
+    /** A statement that PostgreSQL refuses now stays undefined. */
     static Future<Void> statements(Target target, Map<String, Prepared> wanted, Duration limit) {
-        Buffer messages = Buffer.buffer();
+        Buffer closes = Buffer.buffer();
         for (String name : List.copyOf(target.statements().keySet())) {
             if (!Objects.equals(target.statements().get(name), wanted.get(name))) {
                 target.statements().remove(name);
-                messages.appendBuffer(FrontendMessage.close('S', name));
+                closes.appendBuffer(FrontendMessage.close('S', name));
             }
         }
-        messages.appendBuffer(FrontendMessage.SYNC);
-        List<Map.Entry<String, Prepared>> missing = new ArrayList<>();
-        wanted.forEach((name, definition) -> {
-            Buffer defining = target.statements().containsKey(name) ? null : defining(definition);
-            if (defining != null) {
-                missing.add(Map.entry(name, definition));
-                messages.appendBuffer(defining)
-                        .appendBuffer(definition.isDescribed() ? FrontendMessage.describe('S', name) : CONFIRMATION)
-                        .appendBuffer(FrontendMessage.SYNC);
+        Deque<Definition> missing = new ArrayDeque<>();
+        wanted.forEach((name, prepared) -> {
+            Buffer messages = target.statements().containsKey(name) ? null : defining(name, prepared);
+            if (messages != null) {
+                missing.add(new Definition(name, prepared, messages));
             }
         });
-        if (messages.length() == FrontendMessage.SYNC.length()) {
-            return Future.succeededFuture();
-        }
-        return target.call(messages, 1 + missing.size(), limit)
-                .map(answer -> record(target, missing.iterator(), answer))
-                .compose(closes -> closes.length() == 0
-                        ? Future.succeededFuture()
-                        : target.call(closes.appendBuffer(FrontendMessage.SYNC), 1, limit))
-                .mapEmpty();
+        return define(target, closes, missing, limit);
     }
 
-    private static @Nullable Buffer defining(Prepared definition) {
-        String sql = definition.sql();
-        return sql == null
-                ? definition.parseForCopy()
-                : new Script().prepare(sql, List.of()).execute(List.of()).closed();
+    /** PostgreSQL skips what follows an error, so each error costs a further exchange. */
+    private static Future<Void> define(Target target, Buffer closes, Deque<Definition> missing, Duration limit) {
+        if (closes.length() == 0 && missing.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        Buffer messages = Buffer.buffer().appendBuffer(closes);
+        if (!missing.isEmpty()) {
+            messages.appendBuffer(WITHOUT_WAITING);
+            missing.forEach(definition -> messages.appendBuffer(definition.messages));
+        }
+        return target.call(messages.appendBuffer(FrontendMessage.SYNC), 1, limit)
+                .compose(answer -> define(target, record(target, missing, answer), missing, limit));
     }
 
     /**
-     * Each definition ends with an error, or with the RowDescription or NoData of its confirmation. Returns the messages that close the
-     * statements whose types have changed: the client would misread their values.
+     * Defines one statement under the current settings, also within a block, and waits for its locks. The result is PostgreSQL's
+     * refusal, which leaves the block intact. Fails only if the target is lost.
+     *
+     * @param start what precedes a request at this target
      */
-    private static Buffer record(Target target, Iterator<Map.Entry<String, Prepared>> sent, Answer answer) {
+    static Future<@Nullable SqlError> statement(
+            Target target, String name, Prepared prepared, Buffer start, boolean isInBlock, Duration limit) {
+        Buffer defining = defining(name, prepared);
+        if (defining == null) {
+            return Future.succeededFuture();
+        }
+        target.statements().remove(name);
+        Buffer messages = Buffer.buffer().appendBuffer(start).appendBuffer(FrontendMessage.close('S', name));
+        if (isInBlock) {
+            messages.appendBuffer(new Script().add(SAVEPOINT).closed());
+        }
+        return target.call(messages.appendBuffer(defining).appendBuffer(FrontendMessage.SYNC))
+                .compose(answer -> {
+                    Buffer rest =
+                            record(target, new ArrayDeque<>(List.of(new Definition(name, prepared, defining))), answer);
+                    if (isInBlock) { // No rollback drops a prepared statement.
+                        rest.appendBuffer(new Script()
+                                .add("ROLLBACK TO " + SAVEPOINT)
+                                .add("RELEASE " + SAVEPOINT)
+                                .closePortal()
+                                .closed());
+                    }
+                    Buffer error = answer.error();
+                    return target.call(rest.appendBuffer(FrontendMessage.SYNC), 1, limit)
+                            .map(_ -> error == null ? null : BackendMessage.toError(error));
+                });
+    }
+
+    /** Defines an empty statement, only for a DEALLOCATE to find. */
+    static Future<Answer> placeholder(Target target, String name, Duration limit) {
+        target.statements().put(name, Prepared.OBSOLETE);
+        Buffer messages = FrontendMessage.close('S', name).appendBuffer(FrontendMessage.parse(name, "", List.of()));
+        return target.call(messages.appendBuffer(FrontendMessage.SYNC), 1, limit);
+    }
+
+    private static @Nullable Buffer defining(String name, Prepared prepared) {
+        String sql = prepared.sql();
+        Buffer messages = sql == null
+                ? prepared.parseForCopy()
+                : new Script().prepare(sql, List.of()).execute(List.of()).closed();
+        return messages == null
+                ? null
+                : Buffer.buffer()
+                        .appendBuffer(messages)
+                        .appendBuffer(prepared.isDescribed() ? FrontendMessage.describe('S', name) : CONFIRMATION);
+    }
+
+    /**
+     * Removes the answered definitions. Each ends with an error, or with the RowDescription or NoData of its confirmation. Returns the
+     * messages that close the statements whose types have changed: the client would misread their values.
+     */
+    private static Buffer record(Target target, Deque<Definition> sent, Answer answer) {
         Buffer closes = Buffer.buffer();
         Buffer parameters = null;
+        int unanswered = sent.size();
         for (Buffer message : answer.messages()) {
             byte type = message.getByte(0);
             parameters = type == 't' ? message : parameters;
-            if ((type == 'E' || type == 'n' || type == 'T') && sent.hasNext()) {
-                Map.Entry<String, Prepared> statement = sent.next();
-                Prepared definition = statement.getValue();
-                if (type != 'E' && definition.fits(Objects.requireNonNull(parameters)) && definition.fits(message)) {
-                    target.statements().put(statement.getKey(), definition);
-                } else if (type != 'E') {
-                    closes.appendBuffer(FrontendMessage.close('S', statement.getKey()));
+            if ((type == 'E' || type == 'n' || type == 'T') && !sent.isEmpty()) {
+                Definition definition = sent.remove();
+                Prepared prepared = definition.prepared;
+                if (type != 'E' && prepared.fits(Objects.requireNonNull(parameters)) && prepared.fits(message)) {
+                    target.statements().put(definition.name, prepared);
+                } else {
+                    closes.appendBuffer(FrontendMessage.close('S', definition.name));
                 }
             }
         }
-        // The answer was too long to keep.
-        sent.forEachRemaining(statement -> target.statements().put(statement.getKey(), statement.getValue()));
+        if (answer.isCut()) { // The others may be defined, with unknown types.
+            sent.forEach(definition -> closes.appendBuffer(FrontendMessage.close('S', definition.name)));
+        }
+        if (sent.size() == unanswered) { // Each exchange shortens the list.
+            sent.poll();
+        }
         return closes;
     }
 

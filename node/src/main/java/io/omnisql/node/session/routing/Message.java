@@ -3,7 +3,9 @@ package io.omnisql.node.session.routing;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,24 @@ public record Message(
     /** The name of the prepared statement that it defines or drops; null if there is none. A Query drops the unnamed one. */
     public @Nullable String changedStatement() {
         return type == 'Q' ? "" : type == 'E' ? null : name;
+    }
+
+    /** The names of the prepared statements that it binds or describes, or that its EXECUTE statements run. */
+    public List<String> usedStatements() {
+        List<String> names = new ArrayList<>();
+        if (type == 'B') {
+            int portalBytes = Messages.text(bytes, Frames.HEADER_BYTES).length() + 1;
+            names.add(RequestReader.truncated(Messages.text(bytes, Frames.HEADER_BYTES + portalBytes)));
+        } else if (type == 'D' && Messages.text(bytes, Frames.HEADER_BYTES).startsWith("S")) {
+            names.add(RequestReader.truncated(Messages.text(bytes, Frames.HEADER_BYTES + 1)));
+        }
+        for (Statement statement : statements) {
+            if ((statement.kind() == Kind.READ || statement.kind() == Kind.WRITE)
+                    && !statement.name().isEmpty()) {
+                names.add(statement.name());
+            }
+        }
+        return names;
     }
 
     /** Whether it is a Query, or a Bind or Execute for the unnamed portal. */

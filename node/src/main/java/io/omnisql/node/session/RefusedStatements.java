@@ -1,0 +1,97 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.backend.Target;
+import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.routing.Message;
+import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.routing.Route;
+import io.omnisql.node.session.routing.Site;
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares the statements that one request uses, if its target has refused their copy. Their tables may have been locked or missing then,
+ * or they need the role or the search path that the open transaction has set. Event loop only.
+ */
+final class RefusedStatements {
+    private final SessionState state;
+    private final Request request;
+    private final Target target;
+    private final Set<String> tried = new HashSet<>();
+
+    RefusedStatements(SessionState state, Request request, Target target) {
+        this.state = state;
+        this.request = request;
+        this.target = target;
+    }
+
+    Target target() {
+        return target;
+    }
+
+    /** Tries the next statement; null if none is left. The result is the error with which the request would begin, if any. */
+    @Nullable
+    Future<@Nullable SqlError> prepareNext(Route.Run run, boolean isInBlock) {
+        Set<String> replaced = new HashSet<>();
+        boolean isFirst = true;
+        for (Message message : request.messages()) {
+            if (isInBlock && mayPrecedeSnapshot(message)) {
+                return null;
+            }
+            for (String name : message.usedStatements()) {
+                if (!replaced.contains(name) && isDue(name)) {
+                    return prepare(
+                            run,
+                            name,
+                            isInBlock,
+                            isFirst && message.statements().size() == 1);
+                }
+            }
+            String changed = message.changedStatement();
+            if (changed != null) {
+                replaced.add(changed);
+            }
+            isFirst &= message.statements().isEmpty();
+        }
+        Statement only = request.executed().size() == 1 ? request.executed().getFirst() : null;
+        return only != null && isDeallocation(only) && isDue(only.name())
+                ? state.prepareDeallocation(target, only.name(), Preparation.callLimit(run))
+                        .mapEmpty()
+                : null;
+    }
+
+    /** A Parse takes the snapshot of its transaction, which a LOCK must precede. */
+    private static boolean mayPrecedeSnapshot(Message message) {
+        return message.executes() && message.statements().stream().anyMatch(each -> each.kind() == Kind.OTHER);
+    }
+
+    private static boolean isDeallocation(Statement statement) {
+        return statement.kind() == Kind.SESSION
+                && statement.traits().isEmpty()
+                && !statement.name().isEmpty();
+    }
+
+    private boolean isDue(String name) {
+        return state.isRefusedAt(target, name) && tried.add(name);
+    }
+
+    /** A request that a standby answers with 26000 runs again on the primary. */
+    private Future<@Nullable SqlError> prepare(Route.Run run, String name, boolean isInBlock, boolean isFirst) {
+        boolean isPrimary = run.site() == Site.LEADER;
+        boolean needsMajority = run.settings().readLevel() != ReadLevel.LOCAL;
+        Buffer start = isPrimary
+                ? Control.Start.plain(needsMajority, run.settings().timeout(), null)
+                        .encode()
+                : Buffer.buffer();
+        return state.prepareAgain(target, name, start, isInBlock, Preparation.callLimit(run))
+                .map(error -> isFirst && isPrimary ? error : null);
+    }
+}
