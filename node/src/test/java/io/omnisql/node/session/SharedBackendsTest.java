@@ -197,9 +197,10 @@ class SharedBackendsTest {
             BEGIN; CREATE FUNCTION once() RETURNS int SET app.tenant = 'a' RETURN 1; SELECT once(); ROLLBACK ~ SHOW app.tenant
             """)
     void nothingPassesToTheNextClient(String change, String probe) throws IOException {
+        String before =
+                open(LEADER).query(probe); // The next login ends this backend, with what the probe has compiled.
         WireClient other = open(LEADER);
         WireClient first = open(LEADER);
-        String before = other.query(probe);
 
         first.run(change);
 
@@ -270,8 +271,10 @@ class SharedBackendsTest {
     void settingOfAnAttemptThatAStandbyHasRefusedIsNotDefinedForTheNextClient() throws IOException {
         WireClient other = open(FOLLOWER, "omnisql.read_level=local");
         WireClient first = open(FOLLOWER, "omnisql.read_level=local");
+        first.run("SET omnisql.timeout = '100ms'");
+        cluster.endTerm();
 
-        assertThat(first.query("SELECT refused()")).contains("E[25006");
+        assertThat(first.query("SELECT refused()")).contains("E[57P03");
 
         assertThat(other.value(TENANT)).isEqualTo("null");
     }
@@ -281,11 +284,25 @@ class SharedBackendsTest {
         List<WireClient> all = List.of(open(LEADER), open(LEADER));
         for (int i = 0; i < 2; i++) {
             all.get(i).run("PREPARE mine AS SELECT " + i);
+            all.get(i).exchange(new Parse("parsed", "SELECT " + i, List.of()), SYNC);
         }
 
         for (int i = 0; i < 4; i++) {
             assertThat(all.get(i % 2).value("EXECUTE mine")).isEqualTo(String.valueOf(i % 2));
+            assertThat(all.get(i % 2).value("EXECUTE parsed")).isEqualTo(String.valueOf(i % 2));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PREPARE mine AS SELECT 1", "PREPARE mine AS SELECT 1;"})
+    void statementKeepsItsText(String prepare) throws IOException {
+        WireClient other = open(LEADER);
+        WireClient client = open(LEADER);
+        client.run(prepare);
+
+        other.run("SELECT 1");
+
+        assertThat(client.value("SELECT statement FROM pg_prepared_statements")).isEqualTo(prepare);
     }
 
     @Test
@@ -361,15 +378,19 @@ class SharedBackendsTest {
         assertThat(exact.value("SELECT public.typed()")).isEqualTo("1.5");
     }
 
-    @Test
-    void functionIsNotCompiledForTheTypesBeforeTheLogin() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void functionIsNotCompiledForTheTypesBeforeTheLogin(boolean isNewBackendHeld) throws Exception {
         cluster.close();
         cluster = ScriptedCluster.withBackends(postgres, 2);
         List<WireClient> early = List.of(open(LEADER), open(LEADER), open(LEADER), open(LEADER));
         early.forEach(client -> client.run("SELECT typed()"));
         change("ALTER TABLE price ALTER p TYPE numeric");
         try {
-            List<WireClient> late = List.of(open(LEADER), open(LEADER), open(LEADER));
+            WireClient first = open(LEADER);
+            first.run(isNewBackendHeld ? "BEGIN" : "SELECT 1");
+            List<WireClient> late =
+                    isNewBackendHeld ? List.of(open(LEADER)) : List.of(first, open(LEADER), open(LEADER));
 
             assertThat(late).allMatch(client -> client.value("SELECT typed()").equals("1.5"));
         } finally {
@@ -600,6 +621,16 @@ class SharedBackendsTest {
     }
 
     @Test
+    void sessionDoesNotGetDefaultsThatOnlyAnotherLoginHad() throws Exception {
+        WireClient early = open(LEADER);
+        change("ALTER ROLE " + ROLE + " SET statement_timeout = '7min'");
+        open(LEADER);
+        change("ALTER ROLE " + ROLE + " RESET ALL");
+
+        assertThat(early.value("SHOW statement_timeout")).isEqualTo("0");
+    }
+
+    @Test
     void loginTakesABackendOverOnlyWhileNoCatalogHasChanged() throws Exception {
         awaitSharedLogin();
 
@@ -716,6 +747,20 @@ class SharedBackendsTest {
 
         holder.run("ROLLBACK", "DISCARD ALL");
         until(() -> waiter.query("SELECT 1").contains("D[1]"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT quiet()", "SELECT hidden('SELECT 1')"})
+    void privilegedSettingAndUnknownCodeKeepTheBackendLongerThanAWrite(String hold) throws IOException {
+        WireClient waiter = open(LEADER);
+        WireClient holder = open(LEADER);
+        holder.run(hold);
+
+        waiter.start("SELECT 1");
+
+        assertThat(waiter.isSilentFor(Duration.ofMillis(1_500))).isTrue();
+        holder.run("DISCARD ALL");
+        assertThat(waiter.answer()).contains("D[1]");
     }
 
     @Test

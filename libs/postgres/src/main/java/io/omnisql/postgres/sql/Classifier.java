@@ -165,7 +165,7 @@ public final class Classifier {
             if (mayPrepare && depth == 0 && previous.equals("as") && head(0).equals("prepare")) {
                 Token _ = lexer.next();
                 Statement body = new Classifier(lexer).statement(hints, false);
-                String text = lexer.range(start, lexer.start());
+                String text = lexer.range(start, lexer.end()); // pg_prepared_statements shows the semicolon too.
                 return new Statement(Kind.PREPARE, Set.of(), head(1), text, body, hints, Names.NONE);
             }
         }

@@ -135,7 +135,7 @@ class ClassifierTest {
                 .get(1);
 
         assertThat(prepare.name()).isEqualTo("p");
-        assertThat(prepare.value()).isEqualTo("PREPARE P (int) AS DELETE FROM t");
+        assertThat(prepare.value()).isEqualTo("PREPARE P (int) AS DELETE FROM t;");
         assertThat(requireNonNull(prepare.body()).kind()).isEqualTo(Kind.WRITE);
     }
 
