@@ -6,7 +6,7 @@
 #   FOLDER  PostgreSQL's sources (Debian: apt-get source postgresql-17). Scripts of a newer minor version than the server's may crash it
 #   NAME    a script of src/test/regress/sql, or a test of src/test/isolation/specs; default: all
 # WHERE=leader or WHERE=follower uses only this node. SUITE=regress or SUITE=isolation runs only this suite.
-# PRESSURE=true gives the cluster 5 backends, and 50 further clients.
+# PRESSURE=true gives the cluster 5 backends, and 50 further clients. It leaves out the isolation tests, which need the process ids of their logins.
 # OMNISQL_TEST_POSTGRES_VERSION=18 or 19 chooses the version of the servers; the default is 17.
 set -euo pipefail
 
@@ -44,9 +44,9 @@ results=$root/results/regression
 rm -rf "$results"
 mkdir -p "$results"
 work=$(mktemp -d)
-cluster() { "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset 7000 "$@"; }
+cluster() { "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset "${OMNISQL_PORT_OFFSET:-7000}" "$@"; }
 pressure=""
-[ "${PRESSURE:-}" != true ] || export OMNISQL_POSTGRES_PARAMETERS_MAX_CONNECTIONS=5
+[ "${PRESSURE:-}" != true ] || export OMNISQL_POSTGRES_PARAMETERS_MAX_CONNECTIONS=5 SUITE=${SUITE:-regress}
 cleanup() {
   [ -z "$pressure" ] || kill "$pressure"
   cluster stop >/dev/null 2>&1 || true
@@ -76,8 +76,11 @@ run_at() {
     pressure=$!
   fi
   run "$1" "$(cluster url "$2")"
-  [ -z "$pressure" ] || kill "$pressure"
-  pressure=""
+  if [ -n "$pressure" ]; then
+    kill "$pressure"
+    pressure=""
+    curl -fsS "$(cluster admin "$2")/q/metrics" | grep -E '^omnisql_backend_(starts|reuses|timeouts)_total' || true
+  fi
   cluster stop >/dev/null
   mkdir "$results/$1-logs"
   (cd "$work/cluster" && find . -name '*.log' -exec cp --parents {} "$results/$1-logs" ';')
