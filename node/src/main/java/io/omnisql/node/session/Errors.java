@@ -60,6 +60,8 @@ final class Errors {
 
     static final SqlError STOPPED =
             SqlError.of(SqlState.ADMIN_SHUTDOWN, "terminating connection: this node is stopping");
+    static final SqlError IDLE_TIMEOUT =
+            SqlError.of(SqlState.IDLE_SESSION_TIMEOUT, "terminating connection due to idle-session timeout");
     static final SqlError DRAINED = SqlError.withHint(
             SqlState.ADMIN_SHUTDOWN,
             "terminating connection: this node is being drained",

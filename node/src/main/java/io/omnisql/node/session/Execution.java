@@ -44,6 +44,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -237,7 +238,7 @@ final class Execution {
 
     private void define(Route.Run run, RefusedStatements refused) {
         Target target = refused.target();
-        Future<@Nullable SqlError> defined = refused.prepareNext(run, isInBlock());
+        Future<Optional<SqlError>> defined = refused.prepareNext(run, isInBlock());
         if (defined == null) {
             deliver(run, target);
             return;
@@ -246,7 +247,7 @@ final class Execution {
                 new Defining(target),
                 defined,
                 refusal -> call(cancelling, _ -> {
-                    SqlError error = refusal.result();
+                    SqlError error = refusal.succeeded() ? refusal.result().orElse(null) : null;
                     if (isCancelled || target.loss() != null) {
                         dispatch();
                     } else if (error != null) {

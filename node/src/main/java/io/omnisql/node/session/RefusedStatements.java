@@ -14,6 +14,7 @@ import io.omnisql.postgres.sql.Statement.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ final class RefusedStatements {
 
     /** Tries the next statement; null if none is left. The result is the error with which the request would begin, if any. */
     @Nullable
-    Future<@Nullable SqlError> prepareNext(Route.Run run, boolean isInBlock) {
+    Future<Optional<SqlError>> prepareNext(Route.Run run, boolean isInBlock) {
         Set<String> replaced = new HashSet<>();
         boolean isFirst = true;
         for (Message message : request.messages()) {
@@ -64,7 +65,7 @@ final class RefusedStatements {
         Statement only = request.executed().size() == 1 ? request.executed().getFirst() : null;
         return only != null && isDeallocation(only) && isDue(only.name())
                 ? state.prepareDeallocation(target, only.name(), Preparation.callLimit(run))
-                        .mapEmpty()
+                        .map(Optional.empty())
                 : null;
     }
 
@@ -84,7 +85,7 @@ final class RefusedStatements {
     }
 
     /** A request that a standby answers with 26000 runs again on the primary. */
-    private Future<@Nullable SqlError> prepare(Route.Run run, String name, boolean isInBlock, boolean isFirst) {
+    private Future<Optional<SqlError>> prepare(Route.Run run, String name, boolean isInBlock, boolean isFirst) {
         boolean isPrimary = run.site() == Site.LEADER;
         boolean needsMajority = run.settings().readLevel() != ReadLevel.LOCAL;
         Buffer start = isPrimary
@@ -92,6 +93,6 @@ final class RefusedStatements {
                         .encode()
                 : Buffer.buffer();
         return state.prepareAgain(target, name, start, isInBlock, Preparation.callLimit(run))
-                .map(error -> isFirst && isPrimary ? error : null);
+                .map(error -> error.filter(_ -> isFirst && isPrimary));
     }
 }

@@ -102,6 +102,7 @@ final class Session implements Link.Listener, Target.Owner {
     private boolean isClientGone;
     private boolean refusesDumps;
     private long pauseTimer = NO_TIMER;
+    private long idleTimer = NO_TIMER;
     private @Nullable Pin countedPin;
     private Runnable uncountPin = () -> {};
 
@@ -470,6 +471,7 @@ final class Session implements Link.Listener, Target.Owner {
         reader.requestEnded(!(transaction instanceof Transaction.Block));
         if (transaction instanceof Transaction.None && !isLocal) {
             activityText.idle();
+            restartIdleTimer();
         }
         if (tellsClient) {
             output.reportLeader();
@@ -477,6 +479,30 @@ final class Session implements Link.Listener, Target.Owner {
             output.add(BackendMessage.ready(transaction.status()));
         }
         output.release();
+    }
+
+    /** PostgreSQL applies idle_session_timeout only to a session that has a backend. */
+    private void restartIdleTimer() {
+        stopIdleTimer();
+        if (state.idleTimeout().isPositive()) {
+            idleTimer = Stages.schedule(
+                    loop,
+                    state.idleTimeout(),
+                    () -> handle(() -> {
+                        if (isIdle(current) && !state.hasLastBackend() && !reader.isBetweenMessages()) {
+                            end(Errors.IDLE_TIMEOUT);
+                        } else if (isIdle(current) || current instanceof Surveying) {
+                            restartIdleTimer();
+                        }
+                    }));
+        }
+    }
+
+    private void stopIdleTimer() {
+        if (idleTimer != NO_TIMER) {
+            loop.owner().cancelTimer(idleTimer);
+            idleTimer = NO_TIMER;
+        }
     }
 
     @Override
@@ -582,6 +608,7 @@ final class Session implements Link.Listener, Target.Owner {
             return;
         }
         current = new Closed();
+        stopIdleTimer();
         if (last instanceof Busy busy) {
             busy.execution.clientGone();
             busy.execution.close();

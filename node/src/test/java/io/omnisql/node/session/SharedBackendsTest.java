@@ -764,6 +764,20 @@ class SharedBackendsTest {
     }
 
     @Test
+    void idleTimeoutEndsASessionWithoutABackend() throws IOException {
+        WireClient other = open(LEADER);
+        WireClient revoked = open(LEADER);
+        WireClient idle = open(LEADER);
+        revoked.run("SET idle_session_timeout = '2s'", "RESET ALL");
+        idle.run("SET idle_session_timeout = '2s'");
+        other.run("SELECT 1");
+        assertThat(idle.isSilentFor(MOMENT)).isTrue();
+
+        assertThat(idle.answer()).contains("57P05").endsWith("closed");
+        assertThat(revoked.value("SELECT 1")).isEqualTo("1");
+    }
+
+    @Test
     void administratorAndTheNodeItselfNeedNoFreeBackend() throws Exception {
         WireClient waiter = open(FOLLOWER);
         open(FOLLOWER).run("BEGIN");

@@ -180,7 +180,7 @@ public record ClientSettings(
      * Parses a duration as PostgreSQL does for settings in milliseconds, with two differences: m means minutes, as in the HTTP API, and
      * fractions are rounded up, so that no positive value becomes 0. Returns null if the text is not a duration.
      */
-    private static @Nullable Duration duration(String value) {
+    public static @Nullable Duration duration(String value) {
         Matcher matcher = DURATION.matcher(value.strip());
         if (!matcher.matches()) {
             return null;

@@ -57,7 +57,8 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
                 defaults.put(name, Messages.text(report, Frames.HEADER_BYTES + name.length() + 1));
             }
         }
-        defaults.keySet().removeAll(Set.of(ROLE_ID, DATABASE_ID, SessionProbe.AUTHORIZATION));
+        defaults.keySet()
+                .removeAll(Set.of(ROLE_ID, DATABASE_ID, SessionProbe.AUTHORIZATION, SessionProbe.IDLE_TIMEOUT));
         // A switch to read-only must reach sessions without a backend, which pg_terminate_backend cannot end.
         defaults.remove(SessionProbe.READ_ONLY, "off");
         defaults.values().removeIf(STARTUP_VALUE.asMatchPredicate().negate());

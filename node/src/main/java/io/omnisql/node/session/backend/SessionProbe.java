@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What PostgreSQL says about the state of a session. The queries run with the client's rights and search path, so they qualify all names.
  *
- * @param basics the settings {@code omnisql.*}, the roles, and the settings that routing depends on
+ * @param basics the settings {@code omnisql.*}, the roles, and the settings that the node acts on
  * @param changed the other settings that the session has changed; complete only if they were asked for
  * @param needsPrivileges whether only a privileged role may set one of those, so that a copy may fail
  * @param hasResources whether the session has state that cannot be copied; known only if it was asked for
@@ -27,6 +27,7 @@ record SessionProbe(
     static final String READ_ONLY = "default_transaction_read_only";
     static final String ISOLATION = "default_transaction_isolation";
     static final String COMMIT_MODE = "synchronous_commit";
+    static final String IDLE_TIMEOUT = "idle_session_timeout";
 
     /** The names in the parameter that {@link #list} makes. */
     static final String LIST = "pg_catalog.string_to_array(pg_catalog.convert_from($1, 'UTF8'), ',')";
@@ -35,7 +36,8 @@ record SessionProbe(
                     ClientSettings.NAMES.stream(), Stream.of(ClientSettings.APPLIED_INDEX, ClientSettings.PINNED))
             .map(name -> ClientSettings.PREFIX + name)
             .toList();
-    private static final List<String> BUILT_IN = List.of(AUTHORIZATION, ROLE, READ_ONLY, ISOLATION, COMMIT_MODE);
+    private static final List<String> BUILT_IN =
+            List.of(AUTHORIZATION, ROLE, READ_ONLY, ISOLATION, COMMIT_MODE, IDLE_TIMEOUT);
     private static final List<String> BASICS =
             Stream.concat(OWN.stream(), BUILT_IN.stream()).toList();
 

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -57,6 +58,7 @@ public final class SessionState {
     private boolean isReadOnly;
     private boolean isSerializable;
     private boolean isCommitSynchronous;
+    private Duration idleTimeout = Duration.ZERO;
     /** The settings that differ from those at the start. Never changed in place. */
     private Map<String, String> changed = Map.of();
 
@@ -253,6 +255,16 @@ public final class SessionState {
     /** The session's application_name. PostgreSQL keeps it in ASCII. */
     public String applicationName() {
         return reported.getOrDefault("application_name", "");
+    }
+
+    /** The session's idle_session_timeout; zero for none. */
+    public Duration idleTimeout() {
+        return idleTimeout;
+    }
+
+    /** Whether the session still has the backend of its last request. */
+    public boolean hasLastBackend() {
+        return last != null && last.loss() == null;
     }
 
     /** The settings that differ from those at the start. The map never changes. */
@@ -523,7 +535,7 @@ public final class SessionState {
      *
      * @param start what precedes a request at this target
      */
-    public Future<@Nullable SqlError> prepareAgain(
+    public Future<Optional<SqlError>> prepareAgain(
             Target target, String name, Buffer start, boolean isInBlock, Duration limit) {
         Prepared definition = Objects.requireNonNull(statements.all().get(name));
         return StateCopy.statement(target, name, definition, start, isInBlock, limit)
@@ -804,6 +816,8 @@ public final class SessionState {
         isReadOnly = "on".equals(basics.get(SessionProbe.READ_ONLY));
         isSerializable = "serializable".equals(basics.get(SessionProbe.ISOLATION));
         isCommitSynchronous = WAITING_COMMIT_MODES.contains(basics.getOrDefault(SessionProbe.COMMIT_MODE, ""));
+        idleTimeout = Objects.requireNonNullElse(
+                ClientSettings.duration(basics.getOrDefault(SessionProbe.IDLE_TIMEOUT, "")), Duration.ZERO);
         inTransaction = settings;
         return invalid;
     }

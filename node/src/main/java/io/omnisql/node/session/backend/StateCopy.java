@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -144,11 +145,11 @@ final class StateCopy {
      *
      * @param start what precedes a request at this target
      */
-    static Future<@Nullable SqlError> statement(
+    static Future<Optional<SqlError>> statement(
             Target target, String name, Prepared prepared, Buffer start, boolean isInBlock, Duration limit) {
         Buffer defining = defining(name, prepared);
         if (defining == null) {
-            return Future.succeededFuture();
+            return Future.succeededFuture(Optional.empty());
         }
         target.statements().remove(name);
         Buffer messages = Buffer.buffer().appendBuffer(start).appendBuffer(FrontendMessage.close('S', name));
@@ -168,7 +169,7 @@ final class StateCopy {
                     }
                     Buffer error = answer.error();
                     return target.call(rest.appendBuffer(FrontendMessage.SYNC), 1, limit)
-                            .map(_ -> error == null ? null : BackendMessage.toError(error));
+                            .map(_ -> Optional.ofNullable(error).map(BackendMessage::toError));
                 });
     }
 
