@@ -62,6 +62,8 @@ final class Errors {
             SqlError.of(SqlState.ADMIN_SHUTDOWN, "terminating connection: this node is stopping");
     static final SqlError IDLE_TIMEOUT =
             SqlError.of(SqlState.IDLE_SESSION_TIMEOUT, "terminating connection due to idle-session timeout");
+    static final SqlError RESULT_TYPE_CHANGED =
+            SqlError.of(SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type");
     static final SqlError DRAINED = SqlError.withHint(
             SqlState.ADMIN_SHUTDOWN,
             "terminating connection: this node is being drained",

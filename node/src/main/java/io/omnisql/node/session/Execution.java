@@ -677,7 +677,7 @@ final class Execution {
         if (transaction instanceof Transaction.Block(Target target, char _)) {
             journal.clear();
             call(target.call(new Script().fail().end(), 1, Preparation.CALL_MIN), failed -> {
-                output.add(BackendMessage.error(error));
+                output.add(RefusedStatements.response(error));
                 end(
                         failed.succeeded() ? new Transaction.Block(target, 'E') : new Transaction.Lost(true),
                         isReadyDue(),
@@ -696,7 +696,7 @@ final class Execution {
                             ? WriteOutcome.UNKNOWN
                             : WriteOutcome.NOT_DONE);
         }
-        output.add(BackendMessage.error(error));
+        output.add(RefusedStatements.response(error));
         output.revertReports();
         end(isBlockOpen ? new Transaction.Lost(true) : Transaction.NONE, isReadyDue, error.sqlState());
     }

@@ -8,6 +8,8 @@ import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.Route;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
@@ -32,6 +34,14 @@ final class RefusedStatements {
         this.state = state;
         this.request = request;
         this.target = target;
+    }
+
+    /** The ErrorResponse for a refusal. Drivers prepare a statement again if the error names PostgreSQL's routine. */
+    static Buffer response(SqlError error) {
+        Buffer response = BackendMessage.error(error);
+        return error.equals(Errors.RESULT_TYPE_CHANGED)
+                ? Messages.end(response.getBuffer(0, response.length() - 1).appendString("RRevalidateCachedQuery\0\0"))
+                : response;
     }
 
     Target target() {
@@ -93,6 +103,7 @@ final class RefusedStatements {
                         .encode()
                 : Buffer.buffer();
         return state.prepareAgain(target, name, start, isInBlock, Preparation.callLimit(run))
-                .map(error -> error.filter(_ -> isFirst && isPrimary));
+                .map(error -> error.or(() -> Optional.of(Errors.RESULT_TYPE_CHANGED))
+                        .filter(_ -> isFirst && isPrimary && state.isRefusedAt(target, name)));
     }
 }

@@ -103,6 +103,7 @@ final class Session implements Link.Listener, Target.Owner {
     private boolean refusesDumps;
     private long pauseTimer = NO_TIMER;
     private long idleTimer = NO_TIMER;
+    private int announcedProcessId;
     private @Nullable Pin countedPin;
     private Runnable uncountPin = () -> {};
 
@@ -252,7 +253,8 @@ final class Session implements Link.Listener, Target.Owner {
         }
         state.start(first);
         output.keepalives().start(first.settings());
-        CancelKey key = shared.registry().issueKey(this, borrower.announcedProcessId(first.target()));
+        announcedProcessId = borrower.announcedProcessId(first.target());
+        CancelKey key = shared.registry().issueKey(this, announcedProcessId);
         output.add(BackendMessage.AUTHENTICATION_OK);
         for (Buffer message : SessionState.reports(first)) {
             if (message.getByte(0) == 'S') {
@@ -525,12 +527,26 @@ final class Session implements Link.Listener, Target.Owner {
     }
 
     @Override
-    public void received(Target target, Frames frame) {
+    public void received(Target target, Frames received) {
+        Frames frame = received.type() == 'A' ? withKnownSender(target, received) : received;
         boolean isAnswer = current instanceof Busy busy && busy.execution.take(target, frame);
         // A notification, or a notice of an idle session.
         if (!isAnswer && state.isAt(target) && (frame.type() == 'A' || frame.type() == 'N')) {
             output.pass(frame);
         }
+    }
+
+    /** A client recognises its own notifications by the process id of its login, unless it has asked for another. */
+    private Frames withKnownSender(Target target, Frames notification) {
+        if (!notification.isFirst()
+                || !notification.isLast()
+                || notification.bytes().getInt(Frames.HEADER_BYTES) != target.processId()
+                || state.hasAskedForProcessId(target)) {
+            return notification;
+        }
+        Frames replacement = Frames.of(notification.bytes().copy().setInt(Frames.HEADER_BYTES, announcedProcessId));
+        boolean _ = replacement.next();
+        return replacement;
     }
 
     @Override

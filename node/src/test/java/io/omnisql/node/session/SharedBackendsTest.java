@@ -3,6 +3,7 @@ package io.omnisql.node.session;
 import static io.omnisql.node.session.WireClient.EXECUTE;
 import static io.omnisql.node.session.WireClient.SYNC;
 import static io.omnisql.node.session.WireClient.bind;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,8 +11,11 @@ import static org.awaitility.Awaitility.await;
 import io.omnisql.node.session.ClientMessage.Describe;
 import io.omnisql.node.session.ClientMessage.Parse;
 import io.omnisql.node.session.ClientMessage.Target;
+import io.omnisql.postgres.protocol.ErrorFields;
+import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.TestCluster;
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -412,7 +416,12 @@ class SharedBackendsTest {
 
         change("ALTER TABLE typed ALTER n TYPE float4");
 
-        assertThat(client.exchange(bind("mine"), EXECUTE, SYNC)).startsWith("E[26000");
+        client.send(bind("mine"), EXECUTE, SYNC);
+        assertThat(ErrorFields.of(requireNonNull(client.next())).byCode())
+                .containsEntry('C', "0A000")
+                .containsEntry('M', "cached plan must not change result type")
+                .containsEntry('R', "RevalidateCachedQuery");
+        assertThat(client.answer()).isEqualTo("Z[I]");
     }
 
     @Test
@@ -449,7 +458,7 @@ class SharedBackendsTest {
 
         late.exchange(both);
 
-        assertThat(early.exchange(bind("same"), EXECUTE, SYNC)).startsWith("E[26000");
+        assertThat(early.exchange(bind("same"), EXECUTE, SYNC)).startsWith("E[0A000");
         assertThat(early.value("SELECT parameter_types FROM pg_prepared_statements WHERE name = 'find'"))
                 .isEqualTo("{integer}");
     }
@@ -867,6 +876,25 @@ class SharedBackendsTest {
         String process = open(LEADER).value(question);
 
         assertThat(other.value(PROCESS)).isNotEqualTo(process);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void ownNotificationHasTheProcessIdThatTheClientKnows(boolean asks) throws IOException {
+        WireClient client = open(LEADER);
+        open(LEADER);
+        client.run("LISTEN news");
+        int known = asks
+                ? Integer.parseInt(client.value("SELECT pg_backend_pid()"))
+                : client.key().processId();
+
+        client.start("NOTIFY news");
+
+        Buffer message;
+        do {
+            message = requireNonNull(client.next());
+        } while (message.getByte(0) != 'A');
+        assertThat(message.getInt(Frames.HEADER_BYTES)).isEqualTo(known);
     }
 
     @Test

@@ -262,6 +262,11 @@ public final class SessionState {
         return idleTimeout;
     }
 
+    /** Whether the client has asked this target for its process id. */
+    public boolean hasAskedForProcessId(Target target) {
+        return target.traces().hasShownProcessId() || pending.has(Trait.PROCESS_ID);
+    }
+
     /** Whether the session still has the backend of its last request. */
     public boolean hasLastBackend() {
         return last != null && last.loss() == null;
@@ -531,7 +536,8 @@ public final class SessionState {
     }
 
     /**
-     * Gives the target a statement that it {@link #isRefusedAt has refused}. The result is the error if it refuses again.
+     * Gives the target a statement that it {@link #isRefusedAt has refused}. The result is the error if it refuses again. Without an
+     * error the target lacks the statement only if its result types have changed.
      *
      * @param start what precedes a request at this target
      */
