@@ -34,8 +34,9 @@ find_runtime_platform() {
     refuse_platform "the JDK in $JAVA_HOME is for $platform, so its runtime would not run on $wanted. Build on a machine with $wanted"
 }
 
+# Debian's JDK has 700 MB of debug symbols in separate files, which --strip-debug would keep.
 make_java_runtime() {
   find_runtime_platform ""
   "$JAVA_HOME/bin/jlink" --add-modules "$java_runtime_modules" --strip-debug --no-header-files --no-man-pages --compress zip-6 \
-    --generate-cds-archive --output "$1"
+    --exclude-files '**.debuginfo' --generate-cds-archive --output "$1"
 }
