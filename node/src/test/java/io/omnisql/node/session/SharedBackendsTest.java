@@ -935,6 +935,23 @@ class SharedBackendsTest {
     }
 
     @Test
+    void clientThatLeavesRightAfterDdlHoldsNobodyUp() throws IOException {
+        WireClient other = open(LEADER);
+        WireClient migration = open(LEADER);
+        migration.run("BEGIN");
+        other.start("SELECT 1");
+        awaitWaiting(LEADER, 1);
+        cluster.catalogVersion.incrementAndGet();
+
+        migration.run("CREATE TABLE last_step (); COMMIT");
+        migration.close();
+
+        // Sessions wait two seconds for one that reads the stored code.
+        assertThat(other.isSilentFor(Duration.ofMillis(1_800))).isFalse();
+        assertThat(other.answer()).contains("D[1]");
+    }
+
+    @Test
     void clientsOfTwoNodesTakeTurns() throws IOException {
         WireClient here = open(LEADER);
         WireClient there = open(FOLLOWER);

@@ -166,7 +166,11 @@ public final class CodeCache {
                     && last.foundChange
                     && last.nodeVersion == nodeVersion
                     && nodeVersion != Replication.CATALOG_CHANGING;
-            lastAttempt = new Attempt(nodeVersion, System.nanoTime(), repeatsFind || !before.equals(entry.checksum));
+            Target.Loss loss = idle.loss();
+            if (done.succeeded() || loss == null || loss.isStalled()) { // Otherwise the next session must try.
+                lastAttempt =
+                        new Attempt(nodeVersion, System.nanoTime(), repeatsFind || !before.equals(entry.checksum));
+            }
             own.complete(true);
         });
     }

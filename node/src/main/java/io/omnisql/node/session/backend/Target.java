@@ -349,6 +349,10 @@ public final class Target {
         }
         end(how);
         owner.lost(this, how);
+        failCall();
+    }
+
+    private void failCall() {
         Call interrupted = call;
         call = null;
         if (interrupted != null) {
@@ -363,6 +367,7 @@ public final class Target {
                 write(FrontendMessage.TERMINATE);
             }
             end(Loss.UNEXPLAINED);
+            failCall(); // Other sessions may be waiting for its result.
         }
     }
 
