@@ -544,7 +544,7 @@ public final class SessionState {
     public Future<Optional<SqlError>> prepareAgain(
             Target target, String name, Buffer start, boolean isInBlock, Duration limit) {
         Prepared definition = Objects.requireNonNull(statements.all().get(name));
-        return StateCopy.statement(target, name, definition, start, isInBlock, limit)
+        return StateCopy.statement(target, Map.entry(name, definition), start, isInBlock, limit)
                 .andThen(_ -> recountRefused(target));
     }
 

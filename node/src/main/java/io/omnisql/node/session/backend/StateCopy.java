@@ -146,7 +146,9 @@ final class StateCopy {
      * @param start what precedes a request at this target
      */
     static Future<Optional<SqlError>> statement(
-            Target target, String name, Prepared prepared, Buffer start, boolean isInBlock, Duration limit) {
+            Target target, Map.Entry<String, Prepared> named, Buffer start, boolean isInBlock, Duration limit) {
+        String name = named.getKey();
+        Prepared prepared = named.getValue();
         Buffer defining = defining(name, prepared);
         if (defining == null) {
             return Future.succeededFuture(Optional.empty());
