@@ -37,8 +37,6 @@ x-node: &node
   tmpfs: [/tmp]
   # Before it stops, the node transfers the leadership and completes its work.
   stop_grace_period: 60s
-  depends_on:
-    password: {condition: service_completed_successfully}
   healthcheck: &healthcheck
     # The image has bash but not curl.
     test: [CMD, bash, -c, "exec 3<>/dev/tcp/127.0.0.1/9000; printf 'GET /q/health/ready HTTP/1.0\\r\\n\\r\\n' >&3; grep -q '^HTTP/1.[01] 200' <&3"]
@@ -56,6 +54,8 @@ x-postgres: &postgres
   tmpfs: [/tmp]
   # Maximum time of a fast shutdown with its checkpoint.
   stop_grace_period: 75s
+  depends_on:
+    password: {condition: service_completed_successfully}
 
 services:
   # Generates the password of the first role and the shared secret of the nodes at the first start.
@@ -84,35 +84,33 @@ services:
     <<: *node
     build: {<<: *build, dockerfile: images/node/Dockerfile}
     environment: {<<: *environment, OMNISQL_NODE_ID: "1", OMNISQL_NODE_LOCATION: compose-1}
+    # So the node ends first: it stops its PostgreSQL itself, and would wait a minute for a container that is gone.
+    depends_on: [postgres-1]
     ports: ["127.0.0.1:15451:5432", "127.0.0.1:18091:8080", "127.0.0.1:18191:9000"]
     volumes: ["data-1:/var/lib/omnisql", "run-1:/run/omnisql", "secrets:/etc/omnisql-secrets:ro", "peers:/etc/omnisql-peers:ro"]
   postgres-1:
     <<: *postgres
-    # As in a pod, node and PostgreSQL share network and volumes. No other container can reach this PostgreSQL.
-    network_mode: service:node-1
-    depends_on: [node-1]
+    # PostgreSQL has no TCP port. Its sockets are in a volume that it shares only with its node.
     volumes: ["data-1:/var/lib/omnisql", "run-1:/run/omnisql", "secrets:/etc/omnisql-secrets:ro"]
 
   node-2:
     <<: *node
     environment: {<<: *environment, OMNISQL_NODE_ID: "2", OMNISQL_NODE_LOCATION: compose-2}
+    depends_on: [postgres-2]
     ports: ["127.0.0.1:15452:5432", "127.0.0.1:18092:8080", "127.0.0.1:18192:9000"]
     volumes: ["data-2:/var/lib/omnisql", "run-2:/run/omnisql", "secrets:/etc/omnisql-secrets:ro", "peers:/etc/omnisql-peers:ro"]
   postgres-2:
     <<: *postgres
-    network_mode: service:node-2
-    depends_on: [node-2]
     volumes: ["data-2:/var/lib/omnisql", "run-2:/run/omnisql", "secrets:/etc/omnisql-secrets:ro"]
 
   node-3:
     <<: *node
     environment: {<<: *environment, OMNISQL_NODE_ID: "3", OMNISQL_NODE_LOCATION: compose-3}
+    depends_on: [postgres-3]
     ports: ["127.0.0.1:15453:5432", "127.0.0.1:18093:8080", "127.0.0.1:18193:9000"]
     volumes: ["data-3:/var/lib/omnisql", "run-3:/run/omnisql", "secrets:/etc/omnisql-secrets:ro", "peers:/etc/omnisql-peers:ro"]
   postgres-3:
     <<: *postgres
-    network_mode: service:node-3
-    depends_on: [node-3]
     volumes: ["data-3:/var/lib/omnisql", "run-3:/run/omnisql", "secrets:/etc/omnisql-secrets:ro"]
 
   # Not a part of this cluster: `docker compose --profile kubernetes build` builds all three images for Kubernetes.

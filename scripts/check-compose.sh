@@ -73,9 +73,7 @@ workload=$!
 sleep 8
 "${compose[@]}" kill -s KILL node-1
 sleep 5
-# The PostgreSQL beside it has lost its network with it, as the containers of a pod would.
-"${compose[@]}" up -d --force-recreate --no-deps node-1
-"${compose[@]}" up -d --force-recreate --no-deps postgres-1
+"${compose[@]}" up -d --no-deps node-1
 await_ready 1
 wait "$workload" || { cat "$work/bank.log"; fail "the workload failed"; }
 tail -n 2 "$work/bank.log"
@@ -92,4 +90,9 @@ for n in 1 2 3; do
   curl -sSf -m 10 -o "$work/metrics" "http://127.0.0.1:$((18190 + n))/q/metrics"
   grep -q '^omnisql_leader ' "$work/metrics" || fail "node $n has no metrics"
 done
+
+echo "== stop"
+"${compose[@]}" stop
+"${compose[@]}" logs node-1 node-2 node-3 >"$work/logs"
+! grep 'could not be stopped' "$work/logs" || fail "PostgreSQL's container has stopped before its node"
 echo "compose.yaml works."
