@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a statement that needs several groups in the router's PostgreSQL. Its foreign tables lead back to the client's transaction. */
@@ -69,6 +70,7 @@ public final class Across implements AutoCloseable {
     private final Blocks blocks;
     private final Channel client;
     private final Relay relay;
+    private final ExhaustedSequences exhausted = new ExhaustedSequences();
     private StatementSnapshot snapshot = StatementSnapshot.none();
     private @Nullable String token;
 
@@ -90,6 +92,11 @@ public final class Across implements AutoCloseable {
         this.blocks = blocks;
         this.client = client;
         this.relay = new Relay(shared.barrier(), client);
+    }
+
+    /** The sequences whose values the rows cannot draw in their own groups. */
+    public ExhaustedSequences exhausted() {
+        return exhausted;
     }
 
     /** Runs a request, first with this layout. Returns the session that has run it. */
@@ -150,6 +157,12 @@ public final class Across implements AutoCloseable {
                 blocks.atomically(request.outline(), transaction -> runIn(transaction, request, copy));
                 return targets.engine().orElseThrow();
             } catch (Rejected e) {
+                if (exhausted.add(e.error(), shared.catalog().layout().version())
+                        && !blocks.isOpen()
+                        && request.outline().traits().kind() != Kind.COPY_IN
+                        && client.takeBack(start)) {
+                    continue;
+                }
                 if (!relay.hasOldMap()) {
                     if (relay.hasOwnError()
                             || HeldCursors.isDeclaredBy(request.outline())) { // The answer may look complete.
@@ -286,10 +299,11 @@ public final class Across implements AutoCloseable {
                     : StatementSnapshot.none();
         }
         Work work = () -> pushdown.run(reach, isAutocommitQuery(request));
-        relay.during(
+        during(
                 transaction,
                 forGroups,
                 OwnWrites.ofStatement(request.outline(), reach),
+                sequence -> hasIntervals(sequence) && allowsOwnIds(request),
                 snapshot,
                 transaction.savepointCount() > cursorDepth ? () -> relay.inSavepoint(engine.backend(), work) : work);
         if (staysOpen(request)) {
@@ -305,6 +319,32 @@ public final class Across implements AutoCloseable {
         } else if (isAutocommitQuery(request) && !pushdown.wasSplit()) {
             transaction.checkNotRewritten();
         }
+    }
+
+    private void during(
+            Transaction transaction,
+            Map<String, String> forGroups,
+            OwnWrites writes,
+            Predicate<String> hasOwnIds,
+            StatementSnapshot covering,
+            Work work)
+            throws IOException {
+        var ids = new OwnIds(hasOwnIds);
+        try {
+            relay.during(transaction, forGroups, writes, ids, covering, work);
+        } finally {
+            ids.noteDraws(targets.lastValues(), shared.catalog().layout());
+        }
+    }
+
+    private boolean hasIntervals(String sequence) {
+        return !exhausted.has(sequence, shared.catalog().layout().version());
+    }
+
+    /** The condition of a COPY would see the placeholders, and its data cannot be sent again if a group has no values. */
+    private static boolean allowsOwnIds(Request request) {
+        return request.outline().traits().kind() != Kind.COPY_IN
+                && !OwnIds.needsOneOrder(Tokens.of(request.effective().sql()));
     }
 
     /** Whether other statements of the block can run before it has read all rows. */
@@ -332,7 +372,13 @@ public final class Across implements AutoCloseable {
         String name = request.outline().word(1).text();
         try {
             targets.heldCursors().add(name, engine);
-            relay.during(transaction, forGroups(request), OwnWrites.ofCursor(false), snapshot, () -> store(engine));
+            during(
+                    transaction,
+                    forGroups(request),
+                    OwnWrites.ofCursor(false),
+                    this::hasIntervals,
+                    snapshot,
+                    () -> store(engine));
             transaction.checkNotRewritten();
         } catch (IOException | SqlFailure | Rejected e) {
             targets.heldCursors().close(name);
@@ -340,7 +386,7 @@ public final class Across implements AutoCloseable {
         }
     }
 
-    /** The router's PostgreSQL draws the values of defaults in the first group. */
+    /** The router's PostgreSQL draws the values of defaults in the first group, apart from {@link OwnIds}. */
     private void noteDraws(Reach reach) {
         if (reach.mayDrawInTriggers()) {
             targets.lastValues().drawsAnywhere(shared.catalog().layout());
@@ -393,7 +439,13 @@ public final class Across implements AutoCloseable {
                 ? SessionParameters.with(settings.forServers(), Scans.SYNCHRONIZED, "off")
                 : settings.forServers();
         try {
-            relay.during(blocks.transaction(), forGroups, OwnWrites.ofCursor(isAfterWrite), ofCursor, work);
+            during(
+                    blocks.transaction(),
+                    forGroups,
+                    OwnWrites.ofCursor(isAfterWrite),
+                    this::hasIntervals,
+                    ofCursor,
+                    work);
         } catch (Rejected e) {
             throw relay.hasOldMap() ? Refusal.moved() : e;
         }

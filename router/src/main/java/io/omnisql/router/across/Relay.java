@@ -57,6 +57,7 @@ final class Relay {
             Transaction transaction,
             Map<String, String> settings,
             OwnWrites writes,
+            OwnIds ids,
             StatementSnapshot snapshot,
             Map<String, Target> prepared,
             Notices notices) {}
@@ -92,10 +93,11 @@ final class Relay {
             Transaction transaction,
             Map<String, String> settings,
             OwnWrites writes,
+            OwnIds ids,
             StatementSnapshot snapshot,
             Work work)
             throws IOException {
-        var current = new Activity(transaction, settings, writes, snapshot, new HashMap<>(), new Notices());
+        var current = new Activity(transaction, settings, writes, ids, snapshot, new HashMap<>(), new Notices());
         rewrite = null;
         hasFailed = false;
         hasOldMap = false;
@@ -227,6 +229,10 @@ final class Relay {
         if (type == 'Q' && isIgnored(sql)) {
             return ignore(fdw, sql);
         }
+        if (sql.startsWith(OwnIds.QUESTION) && activity != null) {
+            skipRequest(fdw, type);
+            return answerAboutIds(fdw, sql);
+        }
         Target target;
         OwnWrites.Admitted admitted;
         String sent;
@@ -235,7 +241,7 @@ final class Relay {
         try {
             target = admit(group, name, sql);
             admitted = activity().writes.admit(activity(), target, sql, !name.isEmpty());
-            sent = forGroup(group, admitted.sql());
+            sent = activity().ids.forGroup(target, name, forGroup(group, admitted.sql()));
             if (locks) {
                 scans().addLocking(cursorIn(sql), activity().snapshot);
             }
@@ -250,6 +256,17 @@ final class Relay {
             return declare(fdw, target, cursorIn(sql), sent, admitted.snapshot());
         }
         return forward(fdw, target, type, first == null ? null : replaced(first, start, sql, sent));
+    }
+
+    private char answerAboutIds(Channel fdw, String question) throws IOException {
+        boolean isAccepted;
+        try {
+            isAccepted = activity().ids.accepts(question);
+        } catch (IOException | SqlFailure e) {
+            return fail(fdw, e);
+        }
+        fdw.write(Messages.message('C', Buffer.buffer(isAccepted ? "DELETE 1\0" : "DELETE 0\0")));
+        return 'T';
     }
 
     /** Passes a request and its answer on. Without {@code first}, its first message is still unread. */
@@ -377,6 +394,7 @@ final class Relay {
         Target target = activity == null ? null : activity.prepared.remove(name);
         if (target != null) {
             target.closeLater('S', name);
+            activity().ids.forget(name);
         }
     }
 

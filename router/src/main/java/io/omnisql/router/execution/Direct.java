@@ -5,6 +5,7 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.router.across.Across;
+import io.omnisql.router.across.ExhaustedSequences;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Refusal;
 import io.omnisql.router.change.RoleWatch;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Direct {
     private static final int ATTEMPTS_MAX = 10;
-    private static final String SEQUENCE_EXHAUSTED = "2200H";
 
     /** Where a statement goes first. A pinned one must not run anywhere else. */
     private record Route(int group, Map<String, String> settings, boolean isPinned) {}
@@ -307,7 +307,9 @@ final class Direct {
             Refusal refusal = Refusal.in(e.message());
             if (refusal == null
                     && route.group != Layout.FIRST_GROUP
-                    && e.error().sqlState().equals(SEQUENCE_EXHAUSTED)) {
+                    && e.error().sqlState().equals(ExhaustedSequences.STATE)) {
+                var _ = across.exhausted()
+                        .add(e.error(), shared.catalog().layout().version());
                 refusal = new Refusal(Layout.FIRST_GROUP, 0);
             }
             // In a pinned session a procedure may have committed something.

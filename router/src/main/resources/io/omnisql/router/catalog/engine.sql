@@ -71,6 +71,40 @@ BEGIN
   END LOOP;
 END $$;
 
+-- The default of a column whose values the row's group can draw. It asks the router once in a statement; see OwnIds.
+CREATE FUNCTION omnisql.own_id(setting text, question text, placeholder bigint, sequence text) RETURNS bigint
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  statement CONSTANT text := extract(epoch FROM statement_timestamp());
+  answer text := current_setting(setting, true);
+  accepted int;
+BEGIN
+  IF split_part(answer, ' ', 1) IS DISTINCT FROM statement THEN
+    EXECUTE format('DELETE FROM omnisql.placeholder WHERE question = %L', question);
+    GET DIAGNOSTICS accepted = ROW_COUNT;
+    answer := set_config(setting, statement || ' ' || accepted, true);
+  END IF;
+  RETURN CASE split_part(answer, ' ', 2) WHEN '1' THEN placeholder ELSE omnisql.next_value(sequence) END;
+END $$;
+
+-- The default that replaces nextval. A key is needed to find the group, and a sequence without blocks has values only in group 1.
+-- The placeholder is random, because a statement with defaults can also have ids of its own. A domain would check what is generated from it.
+CREATE FUNCTION omnisql.drawing_default(sharded omnisql.sharded_table, target pg_attribute, source pg_sequence) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+  sequence CONSTANT text := source.seqrelid::regclass;
+  placeholder CONSTANT bigint := -random(1e8::bigint, CASE target.atttypid WHEN 'bigint'::regtype THEN 1e18 - 1 ELSE 2e9 END::bigint);
+BEGIN
+  IF sharded.id IS NULL OR target.attnum = sharded.key OR target.atttypid NOT IN ('integer'::regtype, 'bigint'::regtype)
+     OR source.seqincrement < 0 OR source.seqcycle OR source.seqmax < (CASE source.seqtypid WHEN 'bigint'::regtype THEN 2 ^ 53 ELSE 2 ^ 31 - 1 END)::bigint / 32
+     OR EXISTS (SELECT FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = target.attrelid AND attgenerated <> '' AND typtype = 'd') THEN
+    RETURN format('omnisql.next_value(%L)', sequence);
+  END IF;
+  RETURN format('omnisql.own_id(%L, %L, %s, %L)', format('omnisql_shard.own_id_%s_%s', target.attrelid, target.attnum),
+    concat_ws(' ', sharded.id, placeholder, encode(convert_to(target.attname, 'UTF8'), 'hex'), encode(convert_to(sequence, 'UTF8'), 'hex'),
+              (SELECT encode(convert_to(relname, 'UTF8'), 'hex') FROM pg_class WHERE oid = source.seqrelid)), placeholder, sequence);
+END $$;
+
 -- LIKE copies expressions without reading or evaluating them, so a superuser can run this.
 CREATE FUNCTION omnisql.replace_table(old omnisql.client_table, ranges jsonb) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -104,12 +138,16 @@ BEGIN
   INSERT INTO omnisql.replaced VALUES (name::regclass, old.relation);
   EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO PUBLIC', name); -- The groups check the rights.
   PERFORM omnisql.run_all(ARRAY(
-    SELECT format('ALTER TABLE %s ALTER %I SET DEFAULT omnisql.next_value(%L)', name, attname, seqrelid::regclass)
-    FROM pg_attribute LEFT JOIN pg_attrdef d ON (adrelid, adnum) = (attrelid, attnum), pg_sequence
+    SELECT format('ALTER TABLE %s ALTER %I SET DEFAULT %s', name, attname, omnisql.drawing_default(sharded, a, s))
+    FROM pg_attribute a LEFT JOIN pg_attrdef d ON (adrelid, adnum) = (attrelid, attnum), pg_sequence s
     WHERE attrelid = old.relation AND NOT attisdropped AND (
       attidentity <> '' AND (seqrelid, attrelid, attnum::int) IN (SELECT objid, refobjid, refobjsubid FROM pg_depend WHERE deptype = 'i')
       OR (d.oid, seqrelid) IN (SELECT objid, refobjid FROM pg_depend WHERE classid = 'pg_attrdef'::regclass)
          AND pg_get_expr(adbin, adrelid) = format('nextval(%L::regclass)', seqrelid::regclass))));
+  -- The groups compute generated columns again, and here a placeholder could make them fail.
+  PERFORM omnisql.run_all(ARRAY(
+    SELECT format('ALTER TABLE %s ALTER %I SET EXPRESSION AS (NULL)', name, attname) FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+    WHERE attrelid = sharded.relation AND attgenerated <> '' AND typtype <> 'd'));
   PERFORM omnisql.run_all(ARRAY(
     SELECT format('CREATE FOREIGN TABLE omnisql.%I PARTITION OF %s %s SERVER group_%s OPTIONS (schema_name %L, table_name %L, updatable %L)',
                   own_name, name, bounds, "group", remote_schema, coalesce(remote_name, own_name), is_updatable::text)
@@ -143,6 +181,8 @@ BEGIN
         SELECT FROM pg_attribute JOIN pg_class c ON c.oid = attrelid WHERE atttypid IN (t.oid, typarray) AND relnamespace <> typnamespace))));
   CREATE FOREIGN TABLE omnisql.drawn (sequence text, value bigint) SERVER group_1;
   GRANT SELECT, INSERT ON omnisql.drawn TO PUBLIC;
+  CREATE FOREIGN TABLE omnisql.placeholder (question text) SERVER group_1 OPTIONS (use_remote_estimate 'false');
+  GRANT SELECT, DELETE ON omnisql.placeholder TO PUBLIC;
   CREATE FUNCTION omnisql.next_value(sequence text) RETURNS bigint LANGUAGE sql AS 'INSERT INTO omnisql.drawn VALUES ($1) RETURNING value';
 
   INSERT INTO omnisql.dependent
