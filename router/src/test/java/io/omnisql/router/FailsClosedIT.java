@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.testkit.TestCluster;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
@@ -324,5 +326,54 @@ class FailsClosedIT {
         """)
     void idsOfOneKeyAscendAndAGroupWithoutValuesGetsThoseOfTheFirst(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+        key = 150 AND at < '2024-03-02'  => SET TimeZone = 'Asia/Tokyo'                                             => 1
+        at < '2024-03-02'                => SET TimeZone = 'Asia/Tokyo'                                             => 2
+        at < '2024-03-02'                => BEGIN; SET LOCAL TimeZone = 'Asia/Tokyo'; EXECUTE early; ROLLBACK       => 2
+        at < '2024-03-02' AND extract(hour FROM at) = 5 => SET TimeZone = 'Asia/Tokyo'                              => 2
+        at < '04/01/2024'                => SET DateStyle = 'ISO, DMY'                                              => 2
+        key = 1 AND at < '2024-03-02'    => SET TimeZone = 'Asia/Tokyo'; BEGIN; CREATE TABLE draft ()               => 1
+        key = 150 AND at < '2024-03-02'  => SET TimeZone = 'Asia/Tokyo'; EXECUTE early; BEGIN; ALTER TABLE shift ADD n int => 0
+        at < '2024-03-02'                => EXECUTE early; SET TimeZone = 'Asia/Tokyo'; DISCARD PLANS               => 0
+        at < '2024-03-02'                => SET TimeZone = 'Asia/Tokyo'; SET search_path = pg_catalog, public       => 0
+        """)
+    void preparedConstantKeepsItsMeaningUntilPostgresqlWouldReadItAgain(String condition, String change, String count)
+            throws SQLException {
+        assertOutcome(
+                "SET TimeZone = 'UTC'; SET DateStyle = 'ISO, MDY'; PREPARE early AS SELECT count(*) FROM shift WHERE %s; %s; EXECUTE early"
+                        .formatted(condition, change),
+                count);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+        SELECT count(*) FROM shift WHERE key = ? AND at < '2024-03-02'                                                   => 1
+        SELECT count(*) FROM shift WHERE key <= ? AND at < '2024-03-02'                                                  => 2
+        SELECT count(*) FROM shift WHERE key <= ? AND at < '2024-03-02' AND at < now() - interval '1 day'                => 2
+        INSERT INTO shift VALUES (1, NULL), (?, NULL) ON CONFLICT (key) DO UPDATE SET at = shift.at RETURNING (at < '2024-03-02')::int => 1
+        INSERT INTO shift VALUES (1, NULL), (?, NULL) ON CONFLICT (key) DO UPDATE SET at = shift.at WHERE shift.at < '2024-03-02' RETURNING 1 => 0A000
+        """)
+    void constantOfAParseMessageKeepsItsMeaningOrIsRefused(String sql, String outcome) throws SQLException {
+        try (Connection client = router.connect(Map.of("prepareThreshold", "1", "options", "-c lock_timeout=2min"));
+                PreparedStatement early = client.prepareStatement(sql)) {
+            TestCluster.execute(client, "SET TimeZone = 'UTC'");
+            assertThat(outcomeOf(early, 1)).isEqualTo("1");
+            TestCluster.execute(client, "SET TimeZone = 'Asia/Tokyo'");
+            for (int run = 0; run < 8; run++) { // Beyond the first run with a kept plan.
+                assertThat(outcomeOf(early, 150)).isEqualTo(outcome);
+            }
+        }
+    }
+
+    private static String outcomeOf(PreparedStatement statement, int key) throws SQLException {
+        statement.setInt(1, key);
+        try (ResultSet rows = statement.executeQuery()) {
+            return rows.next() ? rows.getString(1) : "";
+        } catch (SQLException e) {
+            return e.getSQLState();
+        }
     }
 }

@@ -137,10 +137,13 @@ final class Pushdown implements AutoCloseable {
 
     private Request rewritten(Reach reach, boolean checksRewrites) throws IOException {
         if (reach.hasInStatement(Feature.NO_WAIT)) {
+            checkConstants(statement);
             return lockQueued();
         }
         Optional<Upsert> upsert = Upsert.of(statement);
         if (upsert.isPresent()) {
+            checkConstants(
+                    upsert.get().hasParameters() ? statement : upsert.get().clause());
             return upsert(upsert.get().resolved(engine.backend(), reach));
         }
         Optional<SplitQuery> split = split();
@@ -157,9 +160,19 @@ final class Pushdown implements AutoCloseable {
                 : request;
     }
 
+    /** Other sessions read this part of the statement, with the client's present settings. */
+    private void checkConstants(Tokens part) {
+        if (request.statement().needsEarlierSettings() && request.statement().needsEarlierSettings(part.toString())) {
+            throw Sql.unsupported(
+                    "across groups, the constants of this prepared statement would follow a later TimeZone, DateStyle or similar setting",
+                    "Prepare it again, or pass them as parameters.");
+        }
+    }
+
     /** A split query asks every group that has ranges, whereas postgres_fdw may not need one that is down. */
     private boolean maySplit() {
         return request.outline().traits().kind() == Kind.READ
+                && !request.statement().needsEarlierSettings()
                 && Select.isCandidate(statement)
                 && copy.layout().groups().stream().allMatch(shared.groups()::isUp);
     }

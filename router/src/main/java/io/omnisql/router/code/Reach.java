@@ -55,6 +55,11 @@ public final class Reach {
         return all.getFirst().usage().usesAny(Reference.Use.CALL, Set.of(function));
     }
 
+    /** Whether the statement, or a view or function that it uses, names a relation with one of these raw names. */
+    public boolean usesRelationAmong(Set<String> names) {
+        return called().stream().anyMatch(each -> each.usage().usesAny(Reference.Use.READ, names));
+    }
+
     /** Whether the statement or its defaults may call a client's function. */
     public boolean callsStoredCode() {
         return called().stream().anyMatch(each -> each.kind() == Definition.Kind.EXPRESSION);

@@ -38,6 +38,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Executes the statements of one client, each in the way of its {@link Action}, and keeps its prepared statements and cursors. */
 public final class Dispatcher implements AutoCloseable {
@@ -110,6 +112,11 @@ public final class Dispatcher implements AutoCloseable {
         if (action == Action.DATA || action == Action.DEFINITION || action == Action.EVERYWHERE) {
             blocks.temporaryCode().refresh();
         }
+        if (action == Action.DEFINITION
+                || action == Action.MAINTENANCE
+                || request.outline().has(0, "truncate")) {
+            invalidateStatements(request.outline());
+        }
         switch (actionOf(request)) {
             case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, RELEASE, ROLLBACK_TO -> controlBlock(request);
             case TRANSACTION_MODE -> setTransaction(request);
@@ -133,6 +140,21 @@ public final class Dispatcher implements AutoCloseable {
                 throw Sql.unsupported(
                         "prepared transactions are not supported through a router", "Connect to a group for them.");
             case DATA -> runData(withQueryForCopy(resolved(request)));
+        }
+    }
+
+    private void invalidateStatements(Outline command) {
+        Set<String> names = command.words().stream().map(Outline.Word::text).collect(Collectors.toSet());
+        statements
+                .values()
+                .forEach(each -> each.invalidate(names, shared.engine().code()));
+    }
+
+    private void followSettings(Prepared statement) throws IOException {
+        if ((statement.action() == Action.DATA || statement.isOfSql())
+                && blocks.status() != 'E'
+                && statement.followSettings(settings.forServers())) {
+            forgetInSessions(statement.name());
         }
     }
 
@@ -273,7 +295,8 @@ public final class Dispatcher implements AutoCloseable {
         }
     }
 
-    private Request resolved(Request request) {
+    private Request resolved(Request request) throws IOException {
+        followSettings(request.statement());
         Outline outline = request.outline();
         if (outline.traits().kind() == Kind.COPY_IN) {
             byte[] sql = request.statement().sql();
@@ -285,7 +308,9 @@ public final class Dispatcher implements AutoCloseable {
         if (outline.traits().kind() != Kind.EXECUTE) {
             return request;
         }
-        return request.executing(statement(outline.traits().name()));
+        Prepared executed = statement(outline.traits().name());
+        followSettings(executed);
+        return request.executing(executed);
     }
 
     private Request withQueryForCopy(Request request) throws IOException {
@@ -370,7 +395,8 @@ public final class Dispatcher implements AutoCloseable {
     }
 
     /** Keeps a prepared statement, in place of any with its name. */
-    public void add(Prepared statement) {
+    public void add(Prepared statement) throws IOException {
+        followSettings(statement);
         forget(statement.name());
         statements.put(statement.name(), statement);
         statementBytes += statement.bytes();
@@ -381,10 +407,14 @@ public final class Dispatcher implements AutoCloseable {
         Prepared statement = statements.remove(name);
         if (statement != null) {
             statementBytes -= statement.bytes();
-            if (!name.isEmpty()) {
-                targets.control().forget(name);
-                targets.others().forEach(target -> target.forget(name));
-            }
+            forgetInSessions(name);
+        }
+    }
+
+    private void forgetInSessions(String name) {
+        if (!name.isEmpty()) {
+            targets.control().forget(name);
+            targets.others().forEach(target -> target.forget(name));
         }
     }
 
@@ -427,6 +457,9 @@ public final class Dispatcher implements AutoCloseable {
                     .forEach(this::forget);
             settings.changing(request.statement().traits());
         } else {
+            if (request.outline().has(1, "plans")) {
+                statements.values().forEach(Prepared::invalidate);
+            }
             runInOpenSessions(request.statement());
         }
     }

@@ -83,6 +83,11 @@ public final class Upsert {
         return statement;
     }
 
+    /** From ON CONFLICT to before RETURNING. */
+    public Tokens clause() {
+        return clause;
+    }
+
     /** Whether the clause has parameters, which the groups would not get. */
     public boolean hasParameters() {
         return clause.count("$") > 0;

@@ -5,6 +5,7 @@ import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Sql;
+import io.omnisql.router.wire.Work;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -86,6 +87,22 @@ public final class AppliedSettings {
             generic = SessionParameters.with(wanted, "plan_cache_mode", "auto");
         }
         change(allowsGenericPlans() ? generic : wanted);
+    }
+
+    /** Lets the session prepare a statement with these values. */
+    void parseWith(ParseSettings earlier, Work work) throws IOException {
+        Map<String, String> usual = current;
+        boolean isPrepared = false;
+        try {
+            change(earlier.within(usual));
+            work.run();
+            isPrepared = true;
+        } finally {
+            if (!isPrepared) {
+                forget(ParseSettings.NAMES);
+            }
+        }
+        change(usual);
     }
 
     boolean allowsGenericPlans() {

@@ -17,7 +17,10 @@ import io.omnisql.router.statement.KeyLookup;
 import io.omnisql.router.statement.Outline;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One statement of a client. Compared by identity, because a name can be used again. */
@@ -51,6 +54,13 @@ public final class Prepared {
     private @Nullable Reach reach;
     private boolean keepsPlan;
     private int runs;
+    private @Nullable ParseSettings parsedWith;
+    private @Nullable Set<String> usedSettings;
+
+    /** The settings for its constants that the client has changed since {@link #parsedWith}. */
+    private Set<String> changedSettings = Set.of();
+
+    private boolean isInvalidated;
 
     /** For a text that is classified already. */
     public Prepared(String name, byte[] sql, List<Integer> types, List<Statement> classified) {
@@ -77,6 +87,64 @@ public final class Prepared {
         var defined = new Prepared(traits().name(), sql, List.of(), List.of(requireNonNull(traits().body())));
         defined.isOfSql = true;
         return defined;
+    }
+
+    /** An unnamed statement of the same kind with another text, whose constants mean the same. */
+    Prepared rewritten(String text, List<Integer> parameterTypes) {
+        var rewritten = new Prepared("", text.getBytes(StandardCharsets.UTF_8), parameterTypes, List.of(traits()));
+        rewritten.parsedWith = parsedWith;
+        rewritten.changedSettings = changedSettings;
+        return rewritten;
+    }
+
+    /**
+     * Takes the client's settings, when it prepares the statement and before each use. The constants keep their meaning until PostgreSQL would
+     * read them again. Returns true if they get another one now, so that all sessions must forget the statement.
+     */
+    public boolean followSettings(Map<String, String> settings) {
+        var now = new ParseSettings(settings);
+        Set<String> changed = parsedWith == null ? Set.of() : parsedWith.differences(now);
+        boolean differs = !changed.isEmpty() && !Collections.disjoint(changed, usedSettings());
+        boolean isReadAgain = parsedWith == null || isInvalidated || !parsedWith.hasPathOf(now);
+        parsedWith = isReadAgain ? now : parsedWith;
+        changedSettings = differs && !isReadAgain ? changed : Set.of();
+        isInvalidated = false;
+        return differs && isReadAgain;
+    }
+
+    private Set<String> usedSettings() {
+        if (usedSettings == null) {
+            usedSettings = ParseSettings.usedBy(sql);
+        }
+        return usedSettings;
+    }
+
+    /** PostgreSQL would read its constants again at its next use. */
+    public void invalidate() {
+        isInvalidated = true;
+    }
+
+    /** The same, if DDL with these raw names may concern one of its relations. */
+    public void invalidate(Set<String> names, SchemaCode code) {
+        isInvalidated |=
+                parsedWith != null && !usedSettings().isEmpty() && reach(code).usesRelationAmong(names);
+    }
+
+    /** Whether a server would misread its constants with the client's present settings. */
+    public boolean needsEarlierSettings() {
+        return !changedSettings.isEmpty();
+    }
+
+    /** The same for this part of its text. */
+    public boolean needsEarlierSettings(String part) {
+        return needsEarlierSettings()
+                && !Collections.disjoint(changedSettings, ParseSettings.usedBy(part.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** The settings that it needs to be prepared; null if the client's present ones do. */
+    @Nullable
+    ParseSettings earlierSettings() {
+        return needsEarlierSettings() ? parsedWith : null;
     }
 
     /** Its raw name; empty for the unnamed statement. */

@@ -61,6 +61,9 @@ public final class RangePlans {
 
     /** Makes the session ready for a request outside a block. Returns null if it must run as it is. */
     public @Nullable Attempt prepare(Request request, Layout layout, Map<String, String> settings) throws IOException {
+        if (request.statement().needsEarlierSettings()) {
+            return null;
+        }
         if (request.statement().name().isEmpty()) {
             return repeated.prepare(request, layout, settings);
         }

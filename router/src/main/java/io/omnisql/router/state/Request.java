@@ -40,23 +40,25 @@ public record Request(
 
     /** This request with another text of the same kind, with the same parameters. */
     public Request withText(String sql) {
-        return new Request(rewritten(sql, statement.types()), parameters, portal, describes, rowsMax, null);
+        return new Request(statement.rewritten(sql, statement.types()), parameters, portal, describes, rowsMax, null);
     }
 
     /** This request with another text of the same kind, and other parameters in text format. */
     public Request withText(String sql, List<Buffer> values) {
         if (parameters != null) {
             return new Request(
-                    rewritten(sql, List.of()), parameters.withValues(values), portal, describes, rowsMax, null);
+                    statement.rewritten(sql, List.of()),
+                    parameters.withValues(values),
+                    portal,
+                    describes,
+                    rowsMax,
+                    null);
         }
         // Only queries have values. A simple one always gets its description.
         return values.isEmpty()
                 ? withText(sql)
-                : new Request(rewritten(sql, List.of()), Parameters.NONE.withValues(values), "", true, 0, null);
-    }
-
-    private Prepared rewritten(String sql, List<Integer> types) {
-        return new Prepared("", sql.getBytes(StandardCharsets.UTF_8), types, List.of(statement.traits()));
+                : new Request(
+                        statement.rewritten(sql, List.of()), Parameters.NONE.withValues(values), "", true, 0, null);
     }
 
     /** The rest of it, after the client has got the description. */

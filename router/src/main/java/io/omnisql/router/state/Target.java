@@ -15,6 +15,7 @@ import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.CopyIn;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Rejected;
+import io.omnisql.router.wire.Work;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /** A session that works for one client, in a group or in the router's PostgreSQL. Its methods throw {@link Rejected} for its errors. */
 public final class Target {
     private static final Duration TRUSTED_IDLE = Duration.ofSeconds(1);
+    /** Stands in for the unnamed statement, which would not outlast a change of settings. */
+    private static final String EARLIER = RangePlans.PREFIX + "earlier";
+
     /** The description of a statement without rows. */
     public static final Buffer NO_DATA = Messages.end(Messages.begin('n'));
 
@@ -145,15 +149,29 @@ public final class Target {
         }
     }
 
-    /** Prepares a statement, unless this session has it. */
+    /** Prepares a statement, unless this session has it. One that needs earlier settings is always prepared, because DISCARD PLANS loses them. */
     @SuppressWarnings("ReferenceEquality") // A name can be used again for another statement.
     public void prepare(Prepared statement) throws IOException {
         String name = statement.name();
-        if (prepared.get(name) == statement && (statement.description() != null || statement.isOfSql())) {
-            return;
+        boolean isKnown = prepared.get(name) == statement && (statement.description() != null || statement.isOfSql());
+        if (!isKnown || statement.needsEarlierSettings()) {
+            forget(name);
+            closePending();
+            withSettingsOf(statement, () -> prepareAnew(statement));
         }
-        forget(name);
-        closePending();
+    }
+
+    private void withSettingsOf(Prepared statement, Work work) throws IOException {
+        ParseSettings earlier = statement.earlierSettings();
+        if (earlier == null || site.equals(Targets.CONTROL)) {
+            work.run();
+        } else {
+            settings.parseWith(earlier, work);
+        }
+    }
+
+    private void prepareAnew(Prepared statement) throws IOException {
+        String name = statement.name();
         if (statement.isOfSql()) {
             backend.execute(new String(statement.sql(), StandardCharsets.UTF_8));
             remember(statement);
@@ -273,6 +291,13 @@ public final class Target {
             prepare(statement);
         }
         closePending();
+        if (statement.name().isEmpty() && statement.needsEarlierSettings()) {
+            withSettingsOf(statement, () -> {
+                var _ = define(EARLIER, statement.text(), statement.types());
+            });
+            send(request, EARLIER, parameters);
+            return;
+        }
         if (statement.name().isEmpty()) {
             backend.send(parse("", statement.text(), statement.types()));
         }
