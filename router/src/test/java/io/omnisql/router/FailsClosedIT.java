@@ -376,4 +376,53 @@ class FailsClosedIT {
             return e.getSQLState();
         }
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+        member VALUES (150, 'a@')           => unique_violation => GET STACKED DIAGNOSTICS name = CONSTRAINT_NAME;RETURN name    => 0A000
+        guest VALUES (150, 'a@')            => unique_violation => GET STACKED DIAGNOSTICS name = CONSTRAINT_NAME;RETURN name    => guest_key_email_key
+        member VALUES (150, 'a')            => check_violation  => GET STACKED DIAGNOSTICS name = CONSTRAINT_NAME;RETURN name    => has_at
+        member VALUES (1, 'a@'), (150, 'a') => check_violation  => GET STACKED DIAGNOSTICS name = CONSTRAINT_NAME;RETURN name    => 0A000
+        member VALUES (150, 'a')            => SQLSTATE '23514' => GET STACKED DIAGNOSTICS name := TABLE_NAME;RETURN name        => 0A000
+        member VALUES (150, 'a@')           => OTHERS           => GET STACKED DIAGNOSTICS name = SCHEMA_NAME;RETURN name        => 0A000
+        member VALUES (150, 'a@')           => OTHERS           => GET STACKED DIAGNOSTICS name = TABLE_NAME;RAISE NOTICE '%', name;RETURN 'no' => no
+        member VALUES (150, 'a@')           => OTHERS           => RETURN SQLERRM LIKE '%one_email%'                              => 0A000
+        member VALUES (150, 'a@')           => OTHERS           => RETURN SQLERRM LIKE 'duplicate key%'                           => true
+        """)
+    void handlerGetsTheClientsNamesOrIsRefused(String insert, String condition, String handler, String outcome)
+            throws SQLException {
+        assertOutcome(
+                ("BEGIN; CREATE FUNCTION attempt() RETURNS text LANGUAGE plpgsql AS $$DECLARE name text;"
+                                + "BEGIN INSERT INTO %s;RETURN 'yes';EXCEPTION WHEN %s THEN %s;END$$; SELECT attempt()")
+                        .formatted(insert, condition, handler),
+                outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+        SELECT count(*) FROM trail WHERE key = 150 AND relid = 'bill'::regclass => 1
+        SELECT count(*) FROM trail WHERE relid = 'bill'::regclass               => 0A000
+        SELECT count(DISTINCT relid) FROM trail                                 => 0A000
+        SELECT relation FROM trail                                              => bill bill
+        INSERT INTO photo SELECT key, to_regclass('bill') FROM item             => 0A000
+        SELECT 'bill'::regclass::oid FROM item                                  => 0A000
+        SELECT 'bill'::regclass FROM item                                       => bill bill
+        INSERT INTO photo VALUES (1, 7), (150, 7); SELECT image FROM photo      => 7 7
+        """)
+    void objectIdsOfTwoServersDoNotMeet(String script, String outcome) throws SQLException {
+        assertOutcome("BEGIN; INSERT INTO bill VALUES (1), (150); " + script, outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+        DO $$BEGIN EXECUTE (SELECT format('ALTER TABLE %I ADD gone date', min(relname)) FROM pg_class WHERE relname = 'item' AND relkind = 'r');END$$ => 0A000
+        DO $$BEGIN IF EXISTS (SELECT FROM pg_class WHERE relname = 'item' AND relkind = 'r') THEN ALTER TABLE item ADD gone date;END IF;END$$ => 0A000
+        DO $$BEGIN IF EXISTS (SELECT FROM pg_class WHERE relname = 'guest' AND relkind = 'r') THEN ALTER TABLE guest ADD gone date;END IF;END$$; SELECT count(gone) FROM guest => 0
+        DO $$BEGIN EXECUTE (SELECT format('ALTER TABLE %I ADD gone date', relname) FROM pg_class WHERE relname = 'item' AND relkind IN ('r', 'p'));END$$; SELECT count(gone) FROM item => 0
+        SELECT run('TABLE ' || relname) FROM pg_class WHERE relname = 'item' AND relkind = 'r' => 0A000
+        SELECT relname FROM pg_class WHERE relname = 'guest' AND relkind = 'r'                 => guest
+        """)
+    void codeThatWouldSkipPartitionedTablesIsRefused(String script, String outcome) throws SQLException {
+        assertOutcome("BEGIN; " + script, outcome);
+    }
 }

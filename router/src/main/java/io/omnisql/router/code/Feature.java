@@ -14,6 +14,14 @@ public enum Feature {
     IGNORED_IDENTITY,
     /** A system catalog, the database's name, the state of a sequence, or the size of a relation. */
     CATALOG,
+    /** A test of relkind for tables or indexes that leaves partitioned ones out. */
+    UNPARTITIONED_KIND,
+    /** A conversion between the name of an object and its id, such as regclass. */
+    OBJECT_NAME,
+    /** An object id as a number: a cast, or a table with such a column. */
+    OBJECT_NUMBER,
+    /** A column of a sharded table in which triggers store the object ids of their groups. */
+    GROUP_OBJECT_NUMBER,
     /** The time at which the transaction has begun, as a value. */
     TIME,
     /** That time in a condition. */
@@ -82,6 +90,12 @@ public enum Feature {
     CATCH_DENIAL,
     /** A handler that names the error of the guards. */
     CATCH_GUARDS,
+    /** A handler that uses a name from GET STACKED DIAGNOSTICS. */
+    ERROR_FIELDS,
+    /** One that uses a name which, after a violation in a sharded table, is that of a range. */
+    VIOLATION_NAMES,
+    /** One that compares the message of a violation with strings. */
+    VIOLATION_MESSAGE,
     GROUP_BY,
     /** INSERT, UPDATE, DELETE, MERGE or COPY FROM. */
     WRITE,
@@ -97,6 +111,10 @@ public enum Feature {
                     CATCH_PARTITIONING,
                     CATCH_DENIAL,
                     CATCH_GUARDS,
+                    ERROR_FIELDS,
+                    VIOLATION_NAMES,
+                    VIOLATION_MESSAGE,
+                    OBJECT_NAME,
                     OWN_CONTEXT,
                     VOLATILE,
                     TIME,

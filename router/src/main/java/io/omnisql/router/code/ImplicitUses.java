@@ -14,7 +14,7 @@ import java.util.Set;
 /** Finds the operators, types and fields in a text that may have a function behind them, in linear time. In doubt it finds too much. */
 final class ImplicitUses {
     /** The uses that it can find. */
-    static final Set<Use> USES = Set.of(Use.OPERATOR, Use.TYPE, Use.FIELD);
+    static final Set<Use> USES = Set.of(Use.OPERATOR, Use.TYPE, Use.FIELD, Use.COLUMN);
 
     private static final String OPERATOR_CHARACTERS = "+-*/<>=~!@#%^&|`?";
     private static final int OPERATOR_LENGTH_MAX = 63;
@@ -115,6 +115,9 @@ final class ImplicitUses {
                 && value.equals("type")
                 && !qualifier.isEmpty()) { // The type of a column of that table.
             note(Use.TYPE, qualifier, TYPES);
+        }
+        if (isName(token)) {
+            note(Use.COLUMN, value, Map.of());
         }
         if (isName(token) && previous.equals(".")) {
             note(Use.FIELD, value, Map.of());

@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 /** Refuses, with 0A000, the statements that the groups would accept but answer differently from one PostgreSQL. */
 public final class Limits {
     private static final String ONE_KEY = "Send one statement for each shard key, or set omnisql.shard_key.";
+    private static final String BY_NAME =
+            "Store the object as regclass or by its name, or send one statement for each shard key.";
     private static final String OWN_STATEMENT = "Run that code in a statement of its own, such as UPDATE.";
 
     private Limits() {}
@@ -19,6 +21,7 @@ public final class Limits {
     public static void check(Reach reach, boolean hasShardKey) {
         for (Definition definition : reach.all()) {
             checkAnywhere(definition, reach.code());
+            checkNamesInHandler(definition, reach.code());
             if (reach.has(Feature.DEFINITION)) {
                 checkHandlerOfDefinitions(definition, reach.code());
             }
@@ -28,6 +31,41 @@ public final class Limits {
             if (!hasShardKey) {
                 checkWithoutShardKey(definition, reach.code());
             }
+        }
+        if (reach.has(Feature.UNPARTITIONED_KIND)) {
+            checkKinds(reach.called(), reach.code());
+        }
+    }
+
+    /** A query may show that a sharded table is partitioned. But code that acts on the result would skip the table. */
+    private static void checkKinds(List<Definition> called, SchemaCode code) {
+        boolean acts = called.stream()
+                .map(Definition::usage)
+                .anyMatch(usage -> code.mayDefineShardedTable(usage)
+                        || ((usage.has(Feature.DYNAMIC) || usage.has(Feature.DEFINITION))
+                                && code.mayUseShardedTable(usage, Use.READ)));
+        for (Definition definition : called) {
+            if (acts && definition.usage().has(Feature.UNPARTITIONED_KIND)) {
+                throw refusal(
+                        definition,
+                        "would skip sharded tables, because they and their indexes are partitioned",
+                        "Use relkind IN ('r', 'p') for tables, and relkind IN ('i', 'I') for indexes.");
+            }
+        }
+    }
+
+    /** The router corrects the names in an error only on its way to the client. */
+    private static void checkNamesInHandler(Definition handler, SchemaCode code) {
+        if ((handler.usage().has(Feature.VIOLATION_NAMES) || code.seeksShardedName(handler.usage()))
+                && (code.mayWriteShardedTable(code.closure(handler, _ -> true))
+                        || code.closure(handler, each -> !each.isTrigger()).stream()
+                                .map(Definition::usage)
+                                .anyMatch(usage ->
+                                        usage.has(Feature.DYNAMIC) && code.mayUseShardedTable(usage, Use.READ)))) {
+            throw refusal(
+                    handler,
+                    "has an EXCEPTION clause that would get the name of a range in place of a sharded table or its constraint",
+                    "Use ON CONFLICT, or test for the conflicting row, or let the client read the error.");
         }
     }
 
@@ -180,10 +218,36 @@ public final class Limits {
         refuse(called, Feature.NOTIFY, "NOTIFY");
         refuse(called, Feature.TABLE_LOCK, "LOCK");
         refuse(reach.all(), Feature.LAST_VALUE, "currval or lastval");
+        checkObjectIds(called);
+        called.forEach(definition -> checkErrorFields(definition, reach.code()));
         checkHandlers(reach.underHandlers());
         checkAfterTriggers(reach, called);
         checkOrderOfTriggers(reach);
         called.forEach(definition -> checkContext(definition, reach.code()));
+    }
+
+    /** Each server has its own object ids. Only values of a type such as regclass travel by name. */
+    private static void checkObjectIds(List<Definition> called) {
+        for (Definition definition : called) {
+            if (definition.usage().has(Feature.GROUP_OBJECT_NUMBER)) {
+                throw refusal(definition, "has other object ids in each group", BY_NAME);
+            }
+            if (definition.usage().has(Feature.OBJECT_NAME)
+                    && called.stream().anyMatch(each -> each.usage().has(Feature.OBJECT_NUMBER))) {
+                throw refusal(
+                        definition, "cannot convert between the names and the ids of objects across groups", BY_NAME);
+            }
+        }
+    }
+
+    /** postgres_fdw repeats the error of a group without its names. */
+    private static void checkErrorFields(Definition handler, SchemaCode code) {
+        if (handler.usage().has(Feature.ERROR_FIELDS)
+                && code.closure(handler, each -> !each.isTrigger()).stream()
+                        .map(Definition::usage)
+                        .anyMatch(usage -> usage.has(Feature.WRITE) || usage.has(Feature.DYNAMIC))) {
+            throw refusal(handler, "would get no names from GET STACKED DIAGNOSTICS across groups", ONE_KEY);
+        }
     }
 
     /** The copies of a reference table change only after the statement, so its later steps in other groups would miss that. */

@@ -20,6 +20,10 @@ record Reference(Use use, String name) {
         TYPE,
         /** A name after a dot, which can call a function of a row. */
         FIELD,
+        /** Any name, which may be that of a column. */
+        COLUMN,
+        /** A word that a handler compares with the message of a violation. */
+        MESSAGE,
         /** DDL evaluates an expression on the columns of a table; with an empty name, the default of a domain. Like the next two, it implies no READ. */
         ALTER,
         /** DDL evaluates the checks and indexes of a table. */

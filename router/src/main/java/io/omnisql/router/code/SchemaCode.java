@@ -37,23 +37,29 @@ public final class SchemaCode {
               UNION ALL SELECT objid FROM omnisql.sharded_table
               JOIN pg_catalog.pg_depend ON refclassid = 'pg_catalog.pg_class'::pg_catalog.regclass AND refobjid = relation)""";
 
+    private static final String FOREIGN_KEYS =
+            "SELECT conname FROM omnisql.sharded_table JOIN pg_catalog.pg_constraint ON confrelid = relation";
+
     private static final String REFERENCE_TABLES =
             "SELECT relname FROM omnisql.reference_table JOIN pg_catalog.pg_class ON oid = relation";
 
     private final Map<Reference, List<Definition>> definitions;
     private final Set<Reference> implicitUses = new HashSet<>();
     private final Set<String> shardedTables;
-    private final Set<String> shardedIndexesAndSequences;
+
+    /** The indexes and sequences of sharded tables, and the foreign keys to them. */
+    private final Set<String> shardedParts;
+
     private final Set<String> referenceTables;
 
     private SchemaCode(
             Map<Reference, List<Definition>> definitions,
             Set<String> shardedTables,
-            Set<String> shardedIndexesAndSequences,
+            Set<String> shardedParts,
             Set<String> referenceTables) {
         this.definitions = definitions;
         this.shardedTables = shardedTables;
-        this.shardedIndexesAndSequences = shardedIndexesAndSequences;
+        this.shardedParts = shardedParts;
         this.referenceTables = referenceTables;
         definitions.forEach((use, run) -> run.forEach(each -> addImplicit(implicitUses, use, each.condition())));
     }
@@ -63,7 +69,7 @@ public final class SchemaCode {
         return new SchemaCode(
                         Map.of(),
                         names(session, SHARDED_TABLES),
-                        names(session, INDEXES_AND_SEQUENCES),
+                        names(session, INDEXES_AND_SEQUENCES + " UNION " + FOREIGN_KEYS),
                         names(session, REFERENCE_TABLES))
                 .with(rows(session, false));
     }
@@ -95,14 +101,14 @@ public final class SchemaCode {
                     .forEach(use ->
                             all.computeIfAbsent(use, _ -> new ArrayList<>()).add(definition));
         }
-        var whole = new SchemaCode(all, shardedTables, shardedIndexesAndSequences, referenceTables);
+        var whole = new SchemaCode(all, shardedTables, shardedParts, referenceTables);
         Map<Reference, List<Definition>> kept = new HashMap<>();
         all.forEach((use, run) -> kept.put(
                 use,
                 run.stream()
                         .filter(each -> !each.isImplicit() || !whole.onlyComputes(each))
                         .toList()));
-        return new SchemaCode(kept, shardedTables, shardedIndexesAndSequences, referenceTables);
+        return new SchemaCode(kept, shardedTables, shardedParts, referenceTables);
     }
 
     private static Stream<Reference> usesOf(Row row) {
@@ -195,9 +201,14 @@ public final class SchemaCode {
     boolean mayDefineShardedTable(Usage usage) {
         boolean hasKnownTargets = usage.has(Feature.TEMPORARY) && !usage.has(Feature.COMPUTED_DEFINITION);
         return usage.usesAny(Use.DEFINE, shardedTables)
-                || (usage.has(Feature.ALTERS_INDEX_OR_SEQUENCE)
-                        && usage.usesAny(Use.DEFINE, shardedIndexesAndSequences))
+                || (usage.has(Feature.ALTERS_INDEX_OR_SEQUENCE) && usage.usesAny(Use.DEFINE, shardedParts))
                 || (!hasKnownTargets && usage.has(Feature.DEFINITION) && mayUseShardedTable(usage, Use.DEFINE));
+    }
+
+    /** Whether a handler looks for a name in a message that has the name of a range instead. */
+    boolean seeksShardedName(Usage usage) {
+        return usage.has(Feature.VIOLATION_MESSAGE)
+                && (usage.usesAny(Use.MESSAGE, shardedTables) || usage.usesAny(Use.MESSAGE, shardedParts));
     }
 
     /** Whether a table of this name has rows outside group 1. */

@@ -34,6 +34,15 @@ final class UsageScanner {
                     + "(?:::interval)?+(?!\\s*+[-+*/])",
             Pattern.CASE_INSENSITIVE);
 
+    /** The cast of an object's name to its id, from the next token on. */
+    private static final Pattern TO_NUMBER = Pattern.compile("[\\s)]*+::\\s*+(?:big)?int", Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern KINDS = Pattern.compile("\\w|\\{[\\w\\s,\"]{1,50}}");
+    private static final Set<String> IN_KIND_TESTS =
+            Set.of("in", "not", "any", "all", "array", "char", "text", "when", "then");
+    private static final Pattern OBJECT_TYPES =
+            Pattern.compile("(?:to_)?reg(?:class|type|proc|procedure|oper|operator|namespace|role|collation)");
+
     private static final Set<String> BEFORE_COMMANDS = Set.of(";", "begin", "then", "else", "loop");
     private static final Set<String> BEFORE_ALTERED = Set.of("alter", "index", "sequence", "if", "exists");
     private static final Set<String> AFTER_CURSOR = Set.of("for", "is", "with", "without", "(");
@@ -90,6 +99,14 @@ final class UsageScanner {
     private boolean isComputed;
 
     private boolean isInDeclarations;
+    private boolean hasDiagnostics;
+    private boolean isInKindTest;
+
+    /** The values with which the text compares relkind. */
+    private final BitSet kinds = new BitSet();
+
+    /** The depth of the arguments of an open call for a sequence, or 0. */
+    private int sequenceDepth;
 
     /** Whether the text is a value in a client's statement, which is only seldom executed. */
     private boolean isData;
@@ -153,6 +170,13 @@ final class UsageScanner {
             previous = value;
             token = following;
         }
+        mark(Feature.UNPARTITIONED_KIND, (kinds.get('r') && !kinds.get('p')) || (kinds.get('i') && !kinds.get('I')));
+        if (hasDiagnostics) {
+            for (String word : Diagnostics.scan(text, found.features())) {
+                mark(Feature.VIOLATION_MESSAGE);
+                refer(Use.MESSAGE, word);
+            }
+        }
     }
 
     private Token advance() {
@@ -163,6 +187,9 @@ final class UsageScanner {
 
     /** A string that is only a part of a statement, such as the SET of an UPDATE, does not begin with a command. */
     private void string() {
+        if (isInKindTest && KINDS.matcher(lexer.value()).matches()) {
+            lexer.value().chars().forEach(kinds::set);
+        }
         if (previous.equals("sqlstate") && (beforePrevious.equals("when") || beforePrevious.equals("or"))) {
             condition(lexer.value());
         }
@@ -192,6 +219,7 @@ final class UsageScanner {
             }
             case ")" -> {
                 endSettingCall();
+                sequenceDepth = depth == sequenceDepth ? 0 : sequenceDepth;
                 depth = Math.max(0, depth - 1);
                 expected = null;
             }
@@ -379,6 +407,14 @@ final class UsageScanner {
             mark(Feature.TEMPORARY, name.equals("pg_temp"));
             return;
         }
+        isInKindTest = name.equals("relkind") || (isInKindTest && IN_KIND_TESTS.contains(name));
+        if (sequenceDepth == 0
+                && name.contains("reg")
+                && OBJECT_TYPES.matcher(name).matches()) {
+            mark(Feature.OBJECT_NAME);
+            mark(Feature.OBJECT_NUMBER, TO_NUMBER.matcher(following()).lookingAt());
+        }
+        mark(Feature.OBJECT_NUMBER, name.equals("oid") && (previous.equals(":") || previous.equals("as")));
         if (isInDefinition) {
             define(name);
         }
@@ -406,6 +442,8 @@ final class UsageScanner {
             case "temp", "temporary" -> mark(Feature.TEMPORARY, BEFORE_TEMPORARY.contains(previous));
             case "cursor" -> mark(Feature.DEFERRED, AFTER_CURSOR.contains(next));
             case "deferrable" -> mark(Feature.DEFERRED, previous.equals(";"));
+            case "sqlerrm", "stacked" -> hasDiagnostics |= isCode;
+            case "omnisql_group_ids" -> mark(Feature.GROUP_OBJECT_NUMBER);
             case "omnisql_own_context" -> mark(Feature.OWN_CONTEXT);
             case "overriding" -> mark(Feature.IGNORED_IDENTITY, next.equals("user"));
             case "current_catalog" -> mark(Feature.CATALOG);
@@ -488,6 +526,7 @@ final class UsageScanner {
 
     /** The next token opens the arguments, if there are any. */
     private void sequence(Feature feature, Use use) {
+        sequenceDepth = next.equals("(") ? depth + 1 : 0;
         Matcher constant = SEQUENCE.matcher(following());
         mark(feature);
         refer(use, constant.lookingAt() ? constant.group(1) : "");

@@ -74,5 +74,16 @@ WITH RECURSIVE scope AS (
   UNION ALL
   SELECT relnamespace, uses, name, 'CHECK', format('an expression of %I', relname), call, NULL, NULL
   FROM of_relation JOIN pg_class ON oid = relation, unnest(ARRAY[relname, '']) AS name WHERE name <> '' OR uses = 'TRUNCATE'
+  UNION ALL -- Each server has its own object ids. A trigger that has TG_RELID and names the table may store those of its group.
+  SELECT relnamespace, 'READ', relname, 'IMPLICIT', format('column %I of %I', attname, relname), body, second_use, second_name
+  FROM pg_class c JOIN pg_attribute ON attrelid = c.oid, LATERAL (
+    SELECT 'NULL::oid', NULL, NULL::name
+    UNION ALL
+    SELECT 'omnisql_group_ids', 'COLUMN', attname FROM omnisql.sharded_table t WHERE t.relation = c.oid AND EXISTS (
+      SELECT FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
+      WHERE NOT tgisinternal AND pronamespace <> 'omnisql'::regnamespace AND strpos(lower(prosrc), lower(relname)) > 0
+        AND regexp_replace(prosrc, 'DECLARE /\* added by OmniSQL \*/([^;]*;){4}', '') ~* '\mtg_relid\M')
+  ) AS uses (body, second_use, second_name)
+  WHERE c.oid >= 16384 AND relkind IN ('r', 'p', 'm') AND attnum > 0 AND atttypid IN ('oid'::regtype, 'oid[]'::regtype)
 )
 SELECT DISTINCT uses, name, kind, title, body, false, second_use, second_name FROM found WHERE namespace IN (TABLE scope) AND uses IS NOT NULL

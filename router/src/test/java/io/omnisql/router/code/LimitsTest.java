@@ -51,6 +51,9 @@ class LimitsTest {
             LOCK t                                                             | LOCK
             SELECT lastval()                                                   | lastval
             BEGIN DELETE FROM t; EXCEPTION WHEN unique_violation THEN END      |
+            BEGIN DELETE FROM t; EXCEPTION WHEN check_violation THEN GET STACKED DIAGNOSTICS c = COLUMN_NAME; END | no names
+            SELECT 't'::regclass                                               |
+            SELECT 't'::regclass::oid                                          | ids of objects
             BEGIN DELETE FROM t; EXCEPTION WHEN OTHERS THEN END                | a write under a handler
             BEGIN DELETE FROM t; EXCEPTION WHEN insufficient_privilege THEN END | a write under a handler
             BEGIN PERFORM a FROM t GROUP BY a; EXCEPTION WHEN OTHERS THEN END  | GROUP BY under a handler

@@ -61,7 +61,14 @@ class UsageScannerTest {
             BEGIN EXECUTE concat('UPDATE ', name, ' SET n = 1'); END          | DYNAMIC
             BEGIN RAISE 'no % on %', TG_OP, TG_TABLE_NAME; END                | ``
             BEGIN NEW.source := pg_partition_root(TG_RELID); END              | TRIGGER_ROOT
-            BEGIN RAISE NOTICE 'x'; NEW.source := TG_RELID::regclass; END     | TRIGGER_TABLE
+            BEGIN RAISE NOTICE 'x'; NEW.source := TG_RELID::regclass; END     | OBJECT_NAME TRIGGER_TABLE
+            SELECT nextval(('s')::regclass), 'a'::regconfig                   | NEXT_VALUE
+            SELECT nextval('s'), ('t'::regclass)::bigint                      | OBJECT_NAME OBJECT_NUMBER NEXT_VALUE
+            SELECT CAST(to_regtype('t') AS oid)                               | OBJECT_NAME OBJECT_NUMBER
+            SELECT c.relkind = 'r' AND contype = 'p'                          | UNPARTITIONED_KIND
+            SELECT relkind = ANY ('{i,r,p}')                                  | UNPARTITIONED_KIND
+            SELECT relkind = 'r' OR relkind::text IN ('m', 'p')               | ``
+            SELECT relkind = 'v' AND mode = 'r'                               | ``
             DECLARE n int; listen boolean; BEGIN UNLISTEN *; END              | CHANNELS
             DECLARE n int; BEGIN LISTEN news; END                             | LISTEN
             `BEGIN EXECUTE 'LISTEN ' || name; END`                            | LISTEN DYNAMIC
