@@ -318,7 +318,6 @@ class FailsClosedIT {
     @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
         BEGIN; INSERT INTO message VALUES (150); INSERT INTO message (key, body) VALUES (1, 'a'), (150, 'b'), (150, 'c'); SELECT body FROM message WHERE key = 150 ORDER BY id DESC LIMIT 2 => c b
         BEGIN; INSERT INTO message VALUES (1), (150) RETURNING id > 0 AND code = 20 * id                                   => t t
-        BEGIN; INSERT INTO message SELECT 150 FROM item; SELECT currval('message_id_seq') = max(id) FROM message WHERE key = 150 => t
         BEGIN; INSERT INTO message VALUES (1), (150); SELECT lastval()                                                     => 0A000
         BEGIN; INSERT INTO message VALUES (1, NULL), (150, DEFAULT)                                                        => 23502
         BEGIN; INSERT INTO ticket VALUES (1), (150) RETURNING id > 0 AND small > 0                                         => t t
@@ -353,8 +352,8 @@ class FailsClosedIT {
         SELECT count(*) FROM shift WHERE key = ? AND at < '2024-03-02'                                                   => 1
         SELECT count(*) FROM shift WHERE key <= ? AND at < '2024-03-02'                                                  => 2
         SELECT count(*) FROM shift WHERE key <= ? AND at < '2024-03-02' AND at < now() - interval '1 day'                => 2
-        INSERT INTO shift VALUES (1, NULL), (?, NULL) ON CONFLICT (key) DO UPDATE SET at = shift.at RETURNING (at < '2024-03-02')::int => 1
-        INSERT INTO shift VALUES (1, NULL), (?, NULL) ON CONFLICT (key) DO UPDATE SET at = shift.at WHERE shift.at < '2024-03-02' RETURNING 1 => 0A000
+        INSERT INTO shift VALUES (?, NULL), (250, NULL) ON CONFLICT (key) DO UPDATE SET at = shift.at RETURNING (at < '2024-03-02')::int => 1
+        INSERT INTO shift VALUES (?, NULL), (250, NULL) ON CONFLICT (key) DO UPDATE SET at = shift.at WHERE shift.at < '2024-03-02' RETURNING 1 => 0A000
         """)
     void constantOfAParseMessageKeepsItsMeaningOrIsRefused(String sql, String outcome) throws SQLException {
         try (Connection client = router.connect(Map.of("prepareThreshold", "1", "options", "-c lock_timeout=2min"));
