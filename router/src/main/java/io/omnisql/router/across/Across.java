@@ -48,7 +48,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a statement that needs several groups in the router's PostgreSQL. Its foreign tables lead back to the client's transaction. */
@@ -300,11 +299,12 @@ public final class Across implements AutoCloseable {
         }
         Work work = () -> pushdown.run(reach, isAutocommitQuery(request));
         during(
-                transaction,
-                forGroups,
-                OwnWrites.ofStatement(request.outline(), reach),
-                sequence -> hasIntervals(sequence) && allowsOwnIds(request),
-                snapshot,
+                new Relay.Activity(
+                        transaction,
+                        forGroups,
+                        OwnWrites.ofStatement(request.outline(), reach),
+                        new OwnIds(sequence -> hasIntervals(sequence) && allowsOwnIds(request)),
+                        snapshot),
                 transaction.savepointCount() > cursorDepth ? () -> relay.inSavepoint(engine.backend(), work) : work);
         if (staysOpen(request)) {
             cursorDepth = Math.min(cursorDepth, transaction.savepointCount());
@@ -321,19 +321,11 @@ public final class Across implements AutoCloseable {
         }
     }
 
-    private void during(
-            Transaction transaction,
-            Map<String, String> forGroups,
-            OwnWrites writes,
-            Predicate<String> hasOwnIds,
-            StatementSnapshot covering,
-            Work work)
-            throws IOException {
-        var ids = new OwnIds(hasOwnIds);
+    private void during(Relay.Activity activity, Work work) throws IOException {
         try {
-            relay.during(transaction, forGroups, writes, ids, covering, work);
+            relay.during(activity, work);
         } finally {
-            ids.noteDraws(targets.lastValues(), shared.catalog().layout());
+            activity.ids().noteDraws(targets.lastValues(), shared.catalog().layout());
         }
     }
 
@@ -373,11 +365,12 @@ public final class Across implements AutoCloseable {
         try {
             targets.heldCursors().add(name, engine);
             during(
-                    transaction,
-                    forGroups(request),
-                    OwnWrites.ofCursor(false),
-                    this::hasIntervals,
-                    snapshot,
+                    new Relay.Activity(
+                            transaction,
+                            forGroups(request),
+                            OwnWrites.ofCursor(false),
+                            new OwnIds(this::hasIntervals),
+                            snapshot),
                     () -> store(engine));
             transaction.checkNotRewritten();
         } catch (IOException | SqlFailure | Rejected e) {
@@ -440,11 +433,12 @@ public final class Across implements AutoCloseable {
                 : settings.forServers();
         try {
             during(
-                    blocks.transaction(),
-                    forGroups,
-                    OwnWrites.ofCursor(isAfterWrite),
-                    this::hasIntervals,
-                    ofCursor,
+                    new Relay.Activity(
+                            blocks.transaction(),
+                            forGroups,
+                            OwnWrites.ofCursor(isAfterWrite),
+                            new OwnIds(this::hasIntervals),
+                            ofCursor),
                     work);
         } catch (Rejected e) {
             throw relay.hasOldMap() ? Refusal.moved() : e;

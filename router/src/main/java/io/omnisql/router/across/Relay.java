@@ -60,7 +60,16 @@ final class Relay {
             OwnIds ids,
             StatementSnapshot snapshot,
             Map<String, Target> prepared,
-            Notices notices) {}
+            Notices notices) {
+        Activity(
+                Transaction transaction,
+                Map<String, String> settings,
+                OwnWrites writes,
+                OwnIds ids,
+                StatementSnapshot snapshot) {
+            this(transaction, settings, writes, ids, snapshot, new HashMap<>(), new Notices());
+        }
+    }
 
     /** Changes statements of postgres_fdw. */
     interface Rewrite {
@@ -89,15 +98,7 @@ final class Relay {
     }
 
     /** Runs something in the router's PostgreSQL, and meanwhile accepts its statements. */
-    void during(
-            Transaction transaction,
-            Map<String, String> settings,
-            OwnWrites writes,
-            OwnIds ids,
-            StatementSnapshot snapshot,
-            Work work)
-            throws IOException {
-        var current = new Activity(transaction, settings, writes, ids, snapshot, new HashMap<>(), new Notices());
+    void during(Activity current, Work work) throws IOException {
         rewrite = null;
         hasFailed = false;
         hasOldMap = false;
@@ -108,7 +109,7 @@ final class Relay {
             work.run();
         } finally {
             set(null);
-            writes.close();
+            current.writes.close();
             current.prepared.forEach((name, target) -> target.closeLater('S', name));
             current.notices.passTo(client);
         }

@@ -407,14 +407,7 @@ final class UsageScanner {
             mark(Feature.TEMPORARY, name.equals("pg_temp"));
             return;
         }
-        isInKindTest = name.equals("relkind") || (isInKindTest && IN_KIND_TESTS.contains(name));
-        if (sequenceDepth == 0
-                && name.contains("reg")
-                && OBJECT_TYPES.matcher(name).matches()) {
-            mark(Feature.OBJECT_NAME);
-            mark(Feature.OBJECT_NUMBER, TO_NUMBER.matcher(following()).lookingAt());
-        }
-        mark(Feature.OBJECT_NUMBER, name.equals("oid") && (previous.equals(":") || previous.equals("as")));
+        catalogWord(name);
         if (isInDefinition) {
             define(name);
         }
@@ -425,6 +418,21 @@ final class UsageScanner {
         }
         expected = null;
         isOnly = false;
+        specialWord(name);
+    }
+
+    private void catalogWord(String name) {
+        isInKindTest = name.equals("relkind") || (isInKindTest && IN_KIND_TESTS.contains(name));
+        if (sequenceDepth == 0
+                && name.contains("reg")
+                && OBJECT_TYPES.matcher(name).matches()) {
+            mark(Feature.OBJECT_NAME);
+            mark(Feature.OBJECT_NUMBER, TO_NUMBER.matcher(following()).lookingAt());
+        }
+        mark(Feature.OBJECT_NUMBER, name.equals("oid") && (previous.equals(":") || previous.equals("as")));
+    }
+
+    private void specialWord(String name) {
         switch (previous.equals("as") ? "" : name) {
             case "ctid", "tableoid" -> mark(Feature.ROW_ADDRESS);
             case "xmin", "xmax", "cmin", "cmax" -> mark(Feature.ROW_VERSION);
