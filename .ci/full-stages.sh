@@ -31,7 +31,7 @@ stage_operator_soak() {
 stage_rehearsal() {
   install_api_server # For kubectl.
   if [ -x "$lab" ] && timeout 1800 "$lab" up 6; then
-    OMNISQL_E2E_SHARED_FOLDER=$lab_shared_folder on_kubelab timeout 1h ./run-tests.sh e2e --all -Dit.test=RehearsalIT
+    OMNISQL_E2E_SHARED_FOLDER=$lab_shared_folder on_lab timeout 1h ./run-tests.sh e2e --all -Dit.test=RehearsalIT
   else
     ./run-tests.sh e2e --all -Dit.test=RehearsalIT
   fi
@@ -41,7 +41,7 @@ stage_rehearsal() {
 in_container() {
   # Of Testcontainers' own two images neither can be pulled: one is done without, the other may be any that has a shell.
   env -u KUBECONFIG TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE=debian:trixie-slim \
-    OMNISQL_E2E_K3S_IMAGE=kubelab-node:latest \
+    OMNISQL_E2E_K3S_IMAGE="$lab_image" \
     OMNISQL_E2E_NODE_IMAGE=localhost/omnisql/node:dev OMNISQL_E2E_POSTGRES_IMAGE=localhost/omnisql/postgres:dev \
     OMNISQL_E2E_OPERATOR_IMAGE=localhost/omnisql/operator:dev \
     timeout 900 ./run-tests.sh e2e -Dit.test=InstallIT
