@@ -17,7 +17,7 @@ public final class ExhaustedSequences {
 
     private long version;
 
-    /** Notes any error in this version of the schema. Returns whether it tells of another exhausted sequence. */
+    /** Notes any error in this version of the schema. Returns whether it reports another exhausted sequence. */
     public boolean add(SqlError error, long schemaVersion) {
         follow(schemaVersion);
         return error.sqlState().equals(STATE) && messages.size() < MESSAGES_MAX && messages.add(error.message());
