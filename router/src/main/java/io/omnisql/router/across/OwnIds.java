@@ -129,7 +129,7 @@ final class OwnIds {
         if (!edit.hasChanges()) {
             return Optional.empty();
         }
-        groups.add(write.target.site().group());
+        groups.add(write.target.group());
         return Optional.of(Messages.raw(edit.toString()));
     }
 

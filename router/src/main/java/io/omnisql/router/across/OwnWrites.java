@@ -154,7 +154,7 @@ final class OwnWrites {
             countsBefore.put(group, Set.copyOf(group.execute(ROWS_WRITTEN)));
         }
         if (hiding != Hiding.NONE && !beforeWrites.containsKey(group)) {
-            transaction.beginAttempt(target.site().group());
+            transaction.beginAttempt(target.group());
             beforeWrites.put(group, new Before(StatementSnapshot.takenIn(target), group.execute(TRANSACTION_IDS)));
         }
     }

@@ -285,7 +285,7 @@ final class Relay {
                 next = fdw.next();
             }
             isForwarded = true;
-            passAnswer(backend, fdw, target.site().group(), type == 'B', null);
+            passAnswer(backend, fdw, target.group(), type == 'B', null);
             return 'T';
         } catch (SqlFailure e) {
             return fail(fdw, e);
@@ -345,10 +345,10 @@ final class Relay {
                 scan.reopen(backend);
             }
             backend.send(FrontendMessage.query(sql));
-            passAnswer(backend, fdw, target.site().group(), false, scan);
+            passAnswer(backend, fdw, target.group(), false, scan);
             return 'T';
         } catch (Rejected e) {
-            fdw.write(noted(e.message(), target.site().group()));
+            fdw.write(noted(e.message(), target.group()));
             return 'T';
         } catch (SqlFailure e) {
             return fail(fdw, e);
@@ -380,7 +380,7 @@ final class Relay {
             backend.send(FrontendMessage.query(opening));
             Buffer answer = Messages.message('C', Buffer.buffer("DECLARE CURSOR\0"));
             for (char next = backend.next(); next != 'Z'; next = backend.next()) {
-                answer = next == 'E' ? noted(backend.error(), target.site().group()) : answer;
+                answer = next == 'E' ? noted(backend.error(), target.group()) : answer;
             }
             fdw.write(answer);
             return 'T';

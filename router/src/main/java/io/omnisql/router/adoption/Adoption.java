@@ -47,7 +47,7 @@ public final class Adoption {
     }
 
     private static void checkObjects(Backend system) throws IOException {
-        List<String> obstacles = system.execute(Scripts.read("adoption-obstacles.sql")).stream()
+        List<String> obstacles = system.execute(Scripts.read("adoption/obstacles.sql")).stream()
                 .map(row -> row.text(0))
                 .toList();
         if (!obstacles.isEmpty()) {

@@ -76,7 +76,7 @@ final class InitialHistory {
     static List<HistoryEntry> of(byte[] dump, Backend system) throws IOException {
         var history = new InitialHistory(system);
         history.addDump(dump);
-        for (Row row : system.execute(Scripts.read("adoption-settings.sql"))) {
+        for (Row row : system.execute(Scripts.read("adoption/settings.sql"))) {
             history.add(row.text(0), row.text(1));
         }
         return history.entries();
@@ -152,7 +152,8 @@ final class InitialHistory {
     /** The roles, changed so that these can log in and are members of the temporary one. The cluster stays as it is. */
     private String roles(Set<String> members) throws IOException {
         try {
-            system.execute("BEGIN;" + Scripts.read("common.sql") + (members.isEmpty() ? "" : "CREATE ROLE " + ROLE));
+            system.execute("BEGIN;" + Scripts.read("common/tables.sql", "common/roles.sql")
+                    + (members.isEmpty() ? "" : "CREATE ROLE " + ROLE));
             for (String member : members) {
                 system.execute("ALTER ROLE %1$s LOGIN; GRANT %2$s TO %1$s WITH INHERIT TRUE"
                         .formatted(Names.quoted(member), ROLE));

@@ -37,7 +37,7 @@ final class Rehearsal {
     /** Throws {@link NotAdoptable} with the first statement that fails. */
     void replay(List<HistoryEntry> history) throws IOException {
         try (Backend system = open(server, Names.SUPERUSER, Names.DATABASE)) {
-            system.execute(Scripts.read("common.sql", "common-revised.sql", "engine.sql"));
+            system.execute(Scripts.ofReplay());
             for (HistoryEntry entry : history) {
                 system.query("SELECT omnisql.copy_roles($1, true)", entry.roles());
                 try (Backend session = open(server, entry.login(), Names.DATABASE)) {

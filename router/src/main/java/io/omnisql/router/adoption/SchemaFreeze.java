@@ -29,7 +29,7 @@ final class SchemaFreeze implements AutoCloseable {
 
     /** Refuses new DDL, and waits for the transactions that may have run some. */
     void begin() throws IOException {
-        system.execute(DROP + Scripts.read("adoption-freeze.sql"));
+        system.execute(DROP + Scripts.read("adoption/freeze.sql"));
         String since = system.row("SELECT clock_timestamp()").text(0);
         Deadline deadline = Deadline.after(WAIT_MAX);
         for (List<Row> older = system.query(OLDER, since); !older.isEmpty(); older = system.query(OLDER, since)) {

@@ -4,7 +4,7 @@ import io.omnisql.postgres.server.Superuser;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The settings by which a router tells the groups' guards what a session does. {@code guards.sql} and {@code definitions.sql} describe them. */
+/** The settings by which a router tells the groups' guards what a session does. {@code guards.sql} and {@code ddl-checks.sql} describe them. */
 public final class Modes {
     public static final String PREFIX = "omnisql_shard.";
     public static final String MODE = PREFIX + "mode";

@@ -82,7 +82,7 @@ public final class Membership {
                     SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                     "the cluster for group %d must be empty, but it has %s".formatted(number, object.get()));
         }
-        system.execute(Scripts.read("common.sql", "map.sql", "guards.sql", "partitions.sql", "moves.sql"));
+        system.execute(Scripts.ofNewGroup());
         Revision.install(system);
         system.query(
                 "INSERT INTO omnisql.identity VALUES ($1, $2, $3, $4, 0, 1)",

@@ -7,7 +7,7 @@ import java.io.IOException;
 
 /** Corrects functions in the groups without a new format. A group's revision is the comment of {@code omnisql.identity}; 0 without one. */
 public final class Revision {
-    /** Raise it with each change of the {@link #scripts}. */
+    /** Raise it with each change of {@link Scripts#ofRevision}. */
     static final int CURRENT = 14;
 
     private Revision() {}
@@ -43,21 +43,6 @@ public final class Revision {
 
     /** Runs in the open transaction. */
     static void install(Backend system) throws IOException {
-        system.execute(scripts() + "COMMENT ON TABLE omnisql.identity IS '" + CURRENT + "'");
-    }
-
-    static String scripts() throws IOException {
-        return Scripts.read(
-                "common-revised.sql",
-                "code-blocks.sql",
-                "definitions.sql",
-                "idempotency-keys.sql",
-                "range-checks.sql",
-                "reference-rows.sql",
-                "reference-tables.sql",
-                "revised.sql",
-                "sequences.sql",
-                "snapshots.sql",
-                "upserts.sql");
+        system.execute(Scripts.ofRevision() + "COMMENT ON TABLE omnisql.identity IS '" + CURRENT + "'");
     }
 }

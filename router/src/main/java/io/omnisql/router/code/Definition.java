@@ -38,7 +38,7 @@ record Definition(
         return kind == Kind.TRIGGER || kind == Kind.AFTER_TRIGGER || kind == Kind.FOREIGN_KEY || kind == Kind.CHECK;
     }
 
-    /** Whether it comes from {@code implicit-code.sql}. */
+    /** Whether it comes from {@code code/implicit.sql}. */
     boolean isImplicit() {
         return kind == Kind.IMPLICIT || kind == Kind.CHECK;
     }

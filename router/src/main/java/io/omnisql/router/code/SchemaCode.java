@@ -83,7 +83,7 @@ public final class SchemaCode {
     /** The code of the permanent objects or of the session's temporary ones, for {@link #with}. */
     static List<Row> rows(Backend session, boolean isTemporary) throws IOException {
         List<Row> rows = new ArrayList<>();
-        for (String script : List.of("stored-code.sql", "implicit-code.sql")) {
+        for (String script : List.of("code/called.sql", "code/implicit.sql")) {
             rows.addAll(session.query(Scripts.read(script), Boolean.toString(isTemporary)));
         }
         return rows;

@@ -4,6 +4,7 @@ import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.catalog.Layout;
+import io.omnisql.router.catalog.Site;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Sql;
 import java.time.Duration;
@@ -18,26 +19,35 @@ import java.util.Set;
  * server's time would take the rows with another's for older or newer.
  */
 public final class StoredTimes {
-    private static final int ROUTER = 0;
-    private static final int EARLIER_ROUTER = -1;
     private static final int TABLES_MAX = 10_000;
 
+    /** The transaction of a server, which has one time. */
+    private sealed interface Part {}
+
+    private record InGroup(int number) implements Part {}
+
+    private enum InRouter implements Part {
+        CURRENT,
+        EARLIER
+    }
+
     /** For each raw name, the servers whose times it may have. */
-    private final Map<String, Set<Integer>> servers = new HashMap<>();
+    private final Map<String, Set<Part>> servers = new HashMap<>();
 
     /** Until then, the times of all servers are less than an hour apart. */
     private final Deadline recent = Deadline.after(Duration.ofMinutes(30));
 
     private boolean hasPastTime;
 
-    /** Notes a statement that has run in this group, or across groups with 0. Throws 0A000 if it may have compared two such times. */
-    public void follow(Reach reach, int group) {
+    /** Notes a statement that has run at this site. Throws 0A000 if it may have compared two such times. */
+    public void follow(Reach reach, Site site) {
         if (reach.has(Feature.TIME) || reach.has(Feature.TIME_CONDITION) || reach.has(Feature.PAST_CONDITION)) {
+            Part own = site instanceof Site.Group(int number) ? new InGroup(number) : InRouter.CURRENT;
             // Across groups, any group stands for those of the triggers.
-            int ofTriggers = group == ROUTER ? Layout.FIRST_GROUP : group;
-            check(reach.called(), group, reach.code());
+            Part ofTriggers = own instanceof InRouter ? new InGroup(Layout.FIRST_GROUP) : own;
+            check(reach.called(), own, reach.code());
             check(reach.triggered(), ofTriggers, reach.code());
-            note(reach.called(), group, reach);
+            note(reach.called(), own, reach);
             note(reach.triggered(), ofTriggers, reach);
             hasPastTime |= reach.has(Feature.PAST_TIME) && reach.mayWrite();
         }
@@ -45,14 +55,14 @@ public final class StoredTimes {
 
     /** The router's PostgreSQL begins a transaction, which has a new time. It does so again after an error, DDL or CLOSE ALL. */
     public void beginInRouter() {
-        for (Set<Integer> stored : servers.values()) {
-            if (stored.remove(ROUTER)) {
-                stored.add(EARLIER_ROUTER);
+        for (Set<Part> stored : servers.values()) {
+            if (stored.remove(InRouter.CURRENT)) {
+                stored.add(InRouter.EARLIER);
             }
         }
     }
 
-    private void check(List<Definition> run, int server, SchemaCode code) {
+    private void check(List<Definition> run, Part server, SchemaCode code) {
         boolean mayHaveOldTimes = hasPastTime || recent.isOver();
         for (Definition definition : run) {
             Usage usage = definition.usage();
@@ -69,10 +79,10 @@ public final class StoredTimes {
     }
 
     /** A group sees the rows that another has written only in a reference table. */
-    private boolean hasOtherTime(String table, int server, SchemaCode code) {
+    private boolean hasOtherTime(String table, Part server, SchemaCode code) {
         return servers.getOrDefault(table, Set.of()).stream()
-                .anyMatch(other ->
-                        other != server && (other <= ROUTER || server == ROUTER || code.isReferenceTable(table)));
+                .anyMatch(other -> !other.equals(server)
+                        && (other instanceof InRouter || server instanceof InRouter || code.isReferenceTable(table)));
     }
 
     private static SqlFailure refusal(Definition definition, String table) {
@@ -82,7 +92,7 @@ public final class StoredTimes {
                 "Select now() once, and pass that value to all statements of the transaction.");
     }
 
-    private void note(List<Definition> run, int server, Reach reach) {
+    private void note(List<Definition> run, Part server, Reach reach) {
         if (run.stream().anyMatch(each -> each.usage().has(Feature.TIME))) {
             for (Reference write : reach.code().writes(reach.all())) {
                 servers.computeIfAbsent(write.name(), _ -> new HashSet<>()).add(server);

@@ -81,7 +81,7 @@ public final class TemporaryCode {
             return Set.copyOf(SchemaCode.rows(session, true));
         }
         return objects.stream().anyMatch(object -> object.flag(1))
-                ? Set.copyOf(session.query(Scripts.read("stored-code.sql"), "true"))
+                ? Set.copyOf(session.query(Scripts.read("code/called.sql"), "true"))
                 : Set.of();
     }
 

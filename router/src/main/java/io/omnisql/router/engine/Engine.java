@@ -11,6 +11,7 @@ import io.omnisql.router.catalog.Json;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.catalog.Scripts;
+import io.omnisql.router.catalog.Site;
 import io.omnisql.router.code.SchemaCode;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
@@ -115,14 +116,8 @@ public final class Engine {
         }
         try (Backend schema = openSystem(SCHEMA_DATABASE);
                 Backend settings = openSystem(Names.DATABASE)) {
-            schema.execute(Scripts.read(
-                    "common.sql",
-                    "common-revised.sql",
-                    "engine.sql",
-                    "engine-functions.sql",
-                    "engine-references.sql",
-                    "analysis.sql"));
-            settings.execute(Scripts.read("common.sql", "common-revised.sql", "engine.sql", "commands.sql"));
+            schema.execute(Scripts.ofSchemaCopy());
+            settings.execute(Scripts.ofControl());
         }
     }
 
@@ -308,8 +303,10 @@ public final class Engine {
     }
 
     /** Keeps the copy of an idle session until {@link #releaseCopy}, unless a role with objects in it is dropped. */
-    public void keepCopy(Backend session, String database) {
-        keptCopies.put(session, database);
+    public void keepCopy(Backend session, Site site) {
+        if (site instanceof Site.Router(String database)) {
+            keptCopies.put(session, database);
+        }
     }
 
     /** Ends {@link #keepCopy}. */

@@ -93,7 +93,7 @@ final class Cursors {
     /** The router's PostgreSQL lacks the client's savepoints. So after a ROLLBACK TO this ends the cursors there that are undone or have failed. */
     void rolledBack() {
         Map.copyOf(open).forEach((name, cursor) -> {
-            if (cursor.holder.site().group() == 0
+            if (!cursor.holder.isInGroup()
                     && (cursor.openedIn.isRolledBack()
                             || cursor.holder.backend().status() == 'E')) {
                 closePortal(name);

@@ -243,7 +243,7 @@ final class Direct {
     /** The only group that has the random values which the statement must get, if the client has chosen them. */
     private OptionalInt groupOfSeed(Reach reach) {
         return seeded != null && !seeded.backend().isClosed() && reach.has(Feature.RANDOM) && !reach.has(Feature.SEED)
-                ? OptionalInt.of(seeded.site().group())
+                ? OptionalInt.of(seeded.group())
                 : OptionalInt.empty();
     }
 

@@ -124,8 +124,9 @@ public final class Dispatcher implements AutoCloseable {
             case LOCAL -> holderOfSettings(request.outline()).run(request);
             case SHOW_IN_GROUP ->
                 blocks.inGroup(targets.last()
-                                .map(last -> Math.max(1, last.site().group()))
-                                .orElse(1))
+                                .filter(Target::isInGroup)
+                                .map(Target::group)
+                                .orElse(Layout.FIRST_GROUP))
                         .run(request);
             case PREPARE -> prepareBySql(request);
             case DEALLOCATE -> deallocate(request);
@@ -279,9 +280,7 @@ public final class Dispatcher implements AutoCloseable {
     private void followTimes(Request request, Target target, long start) throws IOException {
         Reach reach = blocks.reachOf(request);
         try {
-            blocks.begun()
-                    .ifPresent(open ->
-                            open.storedTimes().follow(reach, target.site().group()));
+            blocks.begun().ifPresent(open -> open.storedTimes().follow(reach, target.site()));
         } catch (SqlFailure e) {
             client.takeBack(start);
             throw e;
@@ -466,8 +465,8 @@ public final class Dispatcher implements AutoCloseable {
 
     private void runInOpenSessions(Prepared statement) throws IOException {
         for (Target target : targets.others()) {
-            if (target.site().group() > 0) {
-                blocks.inGroup(target.site().group()).runSilently(statement);
+            if (target.isInGroup()) {
+                blocks.inGroup(target.group()).runSilently(statement);
             }
         }
     }
@@ -514,8 +513,8 @@ public final class Dispatcher implements AutoCloseable {
                     "current transaction is aborted, commands ignored until end of transaction block");
         }
         Work followed = () -> blocks.codeSettings().follow(target, cursors.changes(name), () -> work.run(target));
-        if (target.site().group() > 0) {
-            var _ = blocks.inGroup(target.site().group());
+        if (target.isInGroup()) {
+            var _ = blocks.inGroup(target.group());
             followed.run();
         } else if (blocks.isOpen()) {
             across.resume(target, cursors.isAfterWrite(name), cursors.snapshot(name), followed);

@@ -8,6 +8,7 @@ import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.sql.PgDump;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
+import io.omnisql.router.catalog.Site;
 import io.omnisql.router.change.SequenceBlocks;
 import io.omnisql.router.code.Feature;
 import io.omnisql.router.engine.Engine;
@@ -18,7 +19,6 @@ import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
-import io.omnisql.router.state.Types;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.transaction.Blocks;
@@ -240,7 +240,7 @@ final class Dump implements AutoCloseable {
         source = new Source(
                 transaction,
                 layout,
-                new Target(new Types.Site(0, Engine.SCHEMA_DATABASE), catalogs, client, shared.types()));
+                new Target(new Site.Router(Engine.SCHEMA_DATABASE), catalogs, client, shared.types()));
         return source;
     }
 

@@ -52,7 +52,7 @@ final class SetValue {
         long start = client.position();
         Target target = direct.run(OwnFunctions.inPlaceOf(REPLACED, request));
         try {
-            Backend group = target.site().group() > 0 ? target.backend() : repeatInFirstGroup(target.backend());
+            Backend group = target.isInGroup() ? target.backend() : repeatInFirstGroup(target.backend());
             for (Row noted : group.execute("SELECT * FROM omnisql.take_set_values()")) {
                 setEverywhere(noted.text(0), noted.number(1));
             }

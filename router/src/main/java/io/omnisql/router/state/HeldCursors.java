@@ -99,7 +99,7 @@ public final class HeldCursors {
     public void add(String name, Target holder) {
         holders.put(name, holder);
         reserve(0);
-        engine.keepCopy(holder.backend(), holder.site().database());
+        engine.keepCopy(holder.backend(), holder.site());
     }
 
     /** Adds one that the open block has declared. */

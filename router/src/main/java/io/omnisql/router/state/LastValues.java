@@ -74,7 +74,7 @@ public final class LastValues {
         if (!reach.mayAdvanceSequence() && !reach.has(Feature.LAST_VALUE)) {
             return;
         }
-        int group = target.site().group();
+        int group = target.group();
         Draws concerned = concerning(reach);
         isAsked |= reach.has(Feature.LAST_VALUE);
         if (isAsked && concerned.outdated.contains(group)) {

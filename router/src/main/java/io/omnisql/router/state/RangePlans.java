@@ -84,7 +84,7 @@ public final class RangePlans {
             return new Plan(statement.name(), Target.NO_DATA, settings);
         }
         Range range = lookup.range(parameters);
-        if (range == null || range.group() != target.site().group()) {
+        if (range == null || range.group() != target.group()) {
             return null;
         }
         if (layout.version() != layoutVersion) {

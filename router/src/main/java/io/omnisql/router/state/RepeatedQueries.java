@@ -55,7 +55,7 @@ final class RepeatedQueries {
         String constant = guess.constant();
         Parameters parameters = parameters(request, constant);
         Range range = parameters == null ? null : lookup.range(parameters);
-        if (range == null || range.group() != target.site().group()) {
+        if (range == null || range.group() != target.group()) {
             return null;
         }
         forgetIfChanged(layout, settings);

@@ -7,6 +7,7 @@ import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.router.catalog.Site;
 import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.statement.Parameters;
@@ -41,7 +42,7 @@ public final class Target {
         Target run() throws IOException;
     }
 
-    private final Types.Site site;
+    private final Site site;
     private final Backend backend;
     private final Channel client;
     private final Types types;
@@ -54,7 +55,7 @@ public final class Target {
     private volatile boolean isBusy;
 
     /** Takes over a new session, whose answers go to this client. */
-    public Target(Types.Site site, Backend backend, Channel client, Types types) {
+    public Target(Site site, Backend backend, Channel client, Types types) {
         this.site = site;
         this.backend = backend;
         this.client = client;
@@ -64,8 +65,21 @@ public final class Target {
     }
 
     /** Where it is. */
-    public Types.Site site() {
+    public Site site() {
         return site;
+    }
+
+    /** Whether it is in a group, and not in the router's PostgreSQL. */
+    public boolean isInGroup() {
+        return site instanceof Site.Group;
+    }
+
+    /** The number of its group. Only for a session that {@link #isInGroup}. */
+    public int group() {
+        if (site instanceof Site.Group(int number)) {
+            return number;
+        }
+        throw new IllegalStateException("the session is in no group: " + site);
     }
 
     /** Its connection, for the router's own statements. */
@@ -316,7 +330,7 @@ public final class Target {
             backend.send(FrontendMessage.describe('P', portal));
         }
         backend.send(execute(portal, request.rowsMax()));
-        if (portal.isEmpty() && site.group() == 0) { // postgres_fdw closes its cursors only now.
+        if (portal.isEmpty() && !isInGroup()) { // postgres_fdw closes its cursors only now.
             backend.send(FrontendMessage.close('P', portal));
         }
         backend.send(FrontendMessage.SYNC);

@@ -5,6 +5,7 @@ import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.catalog.Modes;
+import io.omnisql.router.catalog.Site;
 import io.omnisql.router.change.Revision;
 import io.omnisql.router.engine.Engine;
 import io.omnisql.router.wire.Backend;
@@ -17,21 +18,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of one client. The control session, in the router's PostgreSQL, is there from the start; the others open when needed. */
 public final class Targets implements AutoCloseable {
     /** The site of every control session. */
-    public static final Types.Site CONTROL = new Types.Site(0, Names.DATABASE);
-
-    /** The key of the session for statements across groups. */
-    private static final int ENGINE = 0;
+    public static final Site CONTROL = new Site.Router(Names.DATABASE);
 
     private final Shared shared;
     private final Account account;
     private final Channel client;
     private final Target control;
-    private final Map<Integer, Target> open = new ConcurrentHashMap<>();
+    private final Map<Integer, Target> inGroups = new ConcurrentHashMap<>();
+    private volatile @Nullable Target engine;
     private @Nullable Target last;
     private final LastValues lastValues = new LastValues();
     private final HeldCursors heldCursors;
@@ -68,7 +68,7 @@ public final class Targets implements AutoCloseable {
 
     /** The session in a group; a new one if the former is lost. */
     public Target group(int number) {
-        Target target = open.get(number);
+        Target target = inGroups.get(number);
         if (target != null && target.isAlive()) {
             return target;
         }
@@ -77,11 +77,8 @@ public final class Targets implements AutoCloseable {
             throw Groups.unavailable(number, "the session there was lost");
         }
         target = new Target(
-                new Types.Site(number, Names.DATABASE),
-                account.open(shared.groups(), number, defaults),
-                client,
-                shared.types());
-        open.put(number, target);
+                new Site.Group(number), account.open(shared.groups(), number, defaults), client, shared.types());
+        inGroups.put(number, target);
         return target;
     }
 
@@ -99,36 +96,36 @@ public final class Targets implements AutoCloseable {
 
     /** The session for statements across groups. Its foreign servers name the client by this token. */
     public Target engine(Engine.Copy copy, String token) throws IOException {
-        Target target = open.get(ENGINE);
-        if (target == null
-                || target.backend().isClosed()
-                || !target.site().database().equals(copy.database())) {
+        Target target = engine;
+        var site = new Site.Router(copy.database());
+        if (target == null || target.backend().isClosed() || !target.site().equals(site)) {
             if (target != null) {
                 heldCursors.retire(target);
             }
             var startup = new HashMap<>(Modes.ROUTED);
             startup.putAll(Map.of("user", role(), "database", copy.database(), "postgres_fdw.application_name", token));
-            target = new Target(
-                    new Types.Site(ENGINE, copy.database()), shared.engine().open(startup), client, shared.types());
-            open.put(ENGINE, target);
+            target = new Target(site, shared.engine().open(startup), client, shared.types());
+            engine = target;
         }
         return target;
     }
 
     /** The session for statements across groups, if it is open. */
     public Optional<Target> engine() {
-        return Optional.ofNullable(open.get(ENGINE));
+        return Optional.ofNullable(engine);
     }
 
     /** Runs a statement across groups in a new session, which stays open only for its cursor WITH HOLD. */
     public Target inOwnEngine(Target.Execution statement) throws IOException {
-        Target usual = open.remove(ENGINE);
+        Target usual = engine;
+        engine = null;
         Target lastBefore = last;
         try {
             return statement.run();
         } finally {
-            Optional.ofNullable(usual == null ? open.remove(ENGINE) : open.put(ENGINE, usual))
-                    .ifPresent(heldCursors::retire);
+            Optional<Target> own = engine();
+            engine = usual;
+            own.ifPresent(heldCursors::retire);
             last = lastBefore;
         }
     }
@@ -160,17 +157,18 @@ public final class Targets implements AutoCloseable {
 
     /** The open sessions but the control session. */
     public List<Target> others() {
-        return open.values().stream()
-                .filter(target -> !target.backend().isClosed())
-                .toList();
+        return opened().filter(target -> !target.backend().isClosed()).toList();
+    }
+
+    private Stream<Target> opened() {
+        return Stream.concat(engine().stream(), inGroups.values().stream());
     }
 
     /** Whether the client's session cannot go on, because something that it relies on is gone. */
     public boolean isLost() {
         return hasLostState
                 || control.backend().isClosed()
-                || open.values().stream()
-                        .anyMatch(
+                || opened().anyMatch(
                                 target -> target.hasState() && target.backend().isClosed());
     }
 
@@ -179,7 +177,7 @@ public final class Targets implements AutoCloseable {
         isCancelled = true;
         control.cancel();
         heldCursors.cancel();
-        open.values().forEach(Target::cancel);
+        opened().forEach(Target::cancel);
     }
 
     /** Runs statements of the router in these sessions, which the client can cancel. */
@@ -211,8 +209,9 @@ public final class Targets implements AutoCloseable {
     /** Closes all sessions but the control session. */
     public void closeOthers() {
         heldCursors.closeAll();
-        open.values().forEach(target -> target.backend().close());
-        open.clear();
+        opened().forEach(target -> target.backend().close());
+        inGroups.clear();
+        engine = null;
         last = null;
     }
 

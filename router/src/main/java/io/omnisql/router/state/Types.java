@@ -3,8 +3,7 @@ package io.omnisql.router.state;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
-import io.omnisql.postgres.server.Names;
-import io.omnisql.router.catalog.Layout;
+import io.omnisql.router.catalog.Site;
 import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.wire.Backend;
 import io.vertx.core.buffer.Buffer;
@@ -29,11 +28,6 @@ public final class Types {
     private static final int FORMAT = 16;
     private static final int COLUMN_BYTES = 18;
 
-    /** A group, or a database of the router's PostgreSQL with group 0. */
-    public record Site(int group, String database) {
-        static final Site FIRST = new Site(Layout.FIRST_GROUP, Names.DATABASE);
-    }
-
     private record Key(Site from, Site to, int type, long version) {}
 
     private final Services services;
@@ -46,17 +40,17 @@ public final class Types {
 
     /** This site's object id for a type that a client names; 0 if it lacks the type. */
     public int forServer(Site site, int type) {
-        return translate(Site.FIRST, site, type, type);
+        return translate(Site.FIRST_GROUP, site, type, type);
     }
 
     /** The type of a parameter; 0, which lets a server infer it, if group 1 lacks it. */
     public int forClient(Site site, int type) {
-        return translate(site, Site.FIRST, type, 0);
+        return translate(site, Site.FIRST_GROUP, type, 0);
     }
 
     /** Changes a RowDescription or a ParameterDescription of this site into that for the client. */
     public Buffer forClient(Site site, Buffer description) {
-        if (site.equals(Site.FIRST)) {
+        if (site.equals(Site.FIRST_GROUP)) {
             return description;
         }
         if (description.getByte(0) == 't') {
@@ -67,7 +61,7 @@ public final class Types {
         }
         for (int at : columns(description)) {
             description.setInt(at, 0).setShort(at + ATTRIBUTE, (short) 0);
-            description.setInt(at + TYPE, translate(site, Site.FIRST, description.getInt(at + TYPE), TEXT));
+            description.setInt(at + TYPE, translate(site, Site.FIRST_GROUP, description.getInt(at + TYPE), TEXT));
         }
         return description;
     }
@@ -124,17 +118,20 @@ public final class Types {
         } catch (IOException | SqlFailure e) {
             LOG.debugf("A type is not translated: cause=%s", e.getMessage());
         }
-        return to.equals(Site.FIRST) ? otherwise : 0;
+        return to.equals(Site.FIRST_GROUP) ? otherwise : 0;
     }
 
     private String ask(Site site, String query, String value) throws IOException {
-        if (site.group > 0) {
-            return services.catalog()
-                    .groups()
-                    .ask(site.group, system -> system.row(query, value).text(0));
-        }
-        try (Backend system = services.engine().openSystem(site.database)) {
-            return system.row(query, value).text(0);
-        }
+        return switch (site) {
+            case Site.Group(int number) ->
+                services.catalog()
+                        .groups()
+                        .ask(number, system -> system.row(query, value).text(0));
+            case Site.Router(String database) -> {
+                try (Backend system = services.engine().openSystem(database)) {
+                    yield system.row(query, value).text(0);
+                }
+            }
+        };
     }
 }

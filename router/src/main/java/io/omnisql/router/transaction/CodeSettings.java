@@ -75,10 +75,9 @@ public final class CodeSettings {
         }
         // After a rollback the control session's value would replace one that only the group has.
         boolean isCopied = changes.canBeCopied()
-                && !(isInBlock()
-                        && groupOfSession.equals(OptionalInt.of(target.site().group())));
+                && !(isInBlock() && target.isInGroup() && groupOfSession.equals(OptionalInt.of(target.group())));
         boolean mayHideChange = isInBlock()
-                && target.site().group() > 0
+                && target.isInGroup()
                 && !changes.lasting().isEmpty()
                 && !(isCopied && Collections.disjoint(changes.lasting(), setLocally));
         Map<String, String> markers = mayHideChange ? lasting.mark(target, setLocally) : Map.of();
@@ -149,14 +148,13 @@ public final class CodeSettings {
 
     /** Code may have set these for the session. The block stays in its group, whose commit will show that. */
     private void awaitCommit(Target target, Set<String> names, Map<String, String> markers) throws IOException {
-        int group = target.site().group();
-        if (group == 0 || confinement().orElse(group) != group) {
+        if (!target.isInGroup() || confinement().orElse(target.group()) != target.group()) {
             throw unclearValue(names.iterator().next());
         }
         lasting.changed(names.stream().filter(SettingChanges::isCopied).collect(Collectors.toSet()), true);
         lasting.keep(markers, subtransaction.get());
         inDoubt = target;
-        groupOfBlock = OptionalInt.of(group);
+        groupOfBlock = OptionalInt.of(target.group());
         Set<String> builtIn = new HashSet<>(names);
         builtIn.removeIf(name -> name.contains(".") || !setLocally.contains(name));
         SessionParameters.valuesIn(target.backend(), builtIn).forEach((name, value) -> {
@@ -200,7 +198,7 @@ public final class CodeSettings {
             hasCopiedInBlock |= isInBlock;
             return true;
         } catch (Rejected e) {
-            if (source.site().group() == 0) {
+            if (!source.isInGroup()) {
                 throw e;
             }
             if (isInBlock) {
@@ -213,9 +211,9 @@ public final class CodeSettings {
     private void confine(Target target, SettingChanges changes) {
         noteLocal(changes);
         if (changes.lasting().isEmpty()) {
-            groupOfBlock = OptionalInt.of(target.site().group());
+            groupOfBlock = OptionalInt.of(target.group());
         } else {
-            groupOfSession = OptionalInt.of(target.site().group());
+            groupOfSession = OptionalInt.of(target.group());
             target.noteState();
         }
     }

@@ -604,8 +604,8 @@ public final class Transaction {
 
     /** A statement in this session may have notified. One across groups does that by triggers, in any part. */
     public void noteNotifications(Target session) {
-        int group = session.site().group();
-        parts.forEach((number, part) -> part.mayHaveNotified |= group == number || (group == 0 && part.isUsed));
+        parts.forEach((number, part) ->
+                part.mayHaveNotified |= session.isInGroup() ? session.group() == number : part.isUsed);
     }
 
     /** Whether a part that may have notified has failed after the writers had committed. */

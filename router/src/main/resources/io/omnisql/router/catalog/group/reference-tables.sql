@@ -1,5 +1,4 @@
 -- Group 1 has the original of a reference table, and each other group a copy. This file keeps their triggers and guards in order.
--- Like revised.sql, a router installs it in a group of an earlier revision.
 
 -- compared_columns is the number of columns when the copies were last known to be equal; NULL after a rewrite.
 CREATE TABLE IF NOT EXISTS omnisql.reference_table (relation regclass PRIMARY KEY, compared_columns smallint);

@@ -1,5 +1,4 @@
 -- How the rows of reference tables get from group 1 to the copies, within the transaction that changes them.
--- Like revised.sql, a router installs this in a group of an earlier revision.
 
 -- A router deletes the rows of these two tables before it commits, so each transaction sees only its own.
 CREATE TABLE IF NOT EXISTS omnisql.permit (

@@ -1,4 +1,4 @@
--- Notes the DDL that a DO block runs in group 1, for CodeBlock. Like revised.sql, a router installs this in a group of an earlier revision.
+-- Notes the DDL that a DO block runs in group 1, for CodeBlock.
 -- The notes are settings, so an EXCEPTION clause rolls them back together with the DDL.
 --
 -- omnisql_shard.block_settings  the settings that the history will have, as JSON; empty outside such a block

@@ -1,4 +1,4 @@
--- Which DDL a group accepts. Like revised.sql, a router installs this in a group of an earlier revision.
+-- Which DDL a group accepts.
 --
 -- omnisql_shard.creates  on while group 1 runs a client's statement that creates a relation from a query, for CreateAs
 

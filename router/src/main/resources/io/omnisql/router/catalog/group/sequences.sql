@@ -1,5 +1,4 @@
 -- A sequence of a sharded table has a block of its values in each group. Any other sequence is exhausted in all groups but the first.
--- Like revised.sql, a router installs this again in a group of an earlier revision.
 
 -- The number of blocks before that of group 1, if there are any. All groups have the same rows.
 CREATE TABLE IF NOT EXISTS omnisql.sequence_offset (sequence regclass PRIMARY KEY, blocks int NOT NULL);

@@ -1,4 +1,4 @@
--- The clients' code that runs although no text calls it by name. Parameter and columns are those of stored-code.sql. Two further columns can have
+-- The clients' code that runs although no text calls it by name. Parameter and columns are those of called.sql. Two further columns can have
 -- a second use and its name, which the statement must also reach. Functions in C have no text, so most extensions have no rows here.
 WITH RECURSIVE scope AS (
   SELECT oid FROM pg_namespace

@@ -1,4 +1,4 @@
--- Common snapshots of all groups, for CommitBarrier and StatementSnapshot. Like revised.sql, a router installs this in a group of an earlier revision.
+-- Common snapshots of all groups, for CommitBarrier and StatementSnapshot.
 
 -- A lock on omnisql.decision itself would also block the resolver and autovacuum.
 CREATE TABLE IF NOT EXISTS omnisql.commit_barrier ();

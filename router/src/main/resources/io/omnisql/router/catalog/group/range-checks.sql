@@ -1,4 +1,4 @@
--- Refuses what would show that a sharded table is partitioned. Like revised.sql, a router installs this in a group of an earlier revision.
+-- Refuses what would show that a sharded table is partitioned.
 
 -- DDL with ONLY changes a table without its ranges. This looks only at what the transaction has defined, so an older fault blocks no change.
 CREATE OR REPLACE FUNCTION omnisql.check_ranges() RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

@@ -1,18 +1,6 @@
--- A router's copy of the schema, which it gets by replaying the history. Here no table has rows or is partitioned by its shard key.
--- Statements across groups run in a copy of this database, after omnisql.connect() has replaced each table by foreign tables.
+-- Statements across groups run in a copy of the schema, after omnisql.connect() has replaced each table by foreign tables.
 
 CREATE EXTENSION postgres_fdw SCHEMA omnisql;
-
-CREATE FUNCTION omnisql.partition_table(old regclass, key name, id bigint, distribution bigint) RETURNS text[] LANGUAGE sql AS $$
-  SELECT omnisql.register(old, key, id, distribution);
-  SELECT '{}'::pg_catalog.text[];
-$$;
-
--- Roles log in here for the router's own purposes. The router and the groups decide who may connect.
-CREATE FUNCTION omnisql.admit_all() RETURNS void LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
-  SELECT omnisql.run_all(ARRAY(
-    SELECT format('ALTER ROLE %I LOGIN CONNECTION LIMIT -1', rolname) FROM pg_roles WHERE oid >= 16384 AND (NOT rolcanlogin OR rolconnlimit >= 0)))
-$$;
 
 -- A replaced table stays, because something may still refer to it. It must not answer, as in guards.sql.
 CREATE FUNCTION omnisql.unreachable(name text) RETURNS boolean LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -25,34 +13,6 @@ CREATE FUNCTION omnisql.refuse_write() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
   PERFORM omnisql.unreachable(tg_argv[0]);
 END $$;
-
-CREATE FUNCTION omnisql.refuse_definition() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  PERFORM omnisql.unsupported(tg_tag || ' cannot be part of a statement across groups', 'Send it as a statement of its own.')
-  WHERE (tg_tag, current_setting('omnisql_shard.analysis', true)) IS DISTINCT FROM ('CREATE FUNCTION', 'on'); -- See analysis.sql.
-END $$;
-
--- A router calls this in place of a client's setval, and repeats the noted calls in group 1.
-CREATE FUNCTION omnisql.setval(target regclass, value bigint, is_called boolean DEFAULT true) RETURNS bigint LANGUAGE sql STRICT AS $$
-  SELECT pg_catalog.set_config('omnisql_shard.set_values',
-    pg_catalog.format('%s %s=%s,%s', pg_catalog.current_setting('omnisql_shard.set_values', true), target::oid, value, is_called), true);
-  SELECT value;
-$$;
-
-CREATE FUNCTION omnisql.take_setval_calls() RETURNS TABLE (sequence regclass, value text, is_called text) LANGUAGE plpgsql AS $$
-BEGIN
-  RETURN QUERY SELECT noted[1]::oid::regclass, noted[2], noted[3]
-  FROM pg_catalog.regexp_matches(pg_catalog.current_setting('omnisql_shard.set_values', true), '(\d+)=(-?\d+),([tf])', 'g') AS noted;
-  PERFORM pg_catalog.set_config('omnisql_shard.set_values', '', true);
-END $$;
-
--- Sequences stay with the replaced table, so pg_get_serial_sequence would not find them.
-CREATE TABLE omnisql.replaced (successor regclass PRIMARY KEY, original regclass NOT NULL);
-GRANT SELECT ON omnisql.replaced TO PUBLIC;
-CREATE FUNCTION omnisql.sequence_of(relation regclass, column_name text) RETURNS text STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp
-RETURN pg_catalog.pg_get_serial_sequence(coalesce((SELECT original FROM omnisql.replaced WHERE successor = relation), relation)::text, column_name);
-CREATE FUNCTION omnisql.pg_get_serial_sequence(table_name text, column_name text) RETURNS text STABLE STRICT
-RETURN omnisql.sequence_of(table_name::regclass, column_name);
 
 -- The definitions of views and functions that are bound to the replaced tables. Their owners execute them again.
 CREATE TABLE omnisql.dependent (owner name NOT NULL, definition text NOT NULL);
@@ -69,40 +29,6 @@ BEGIN
       RAISE WARNING 'an object cannot be used across groups: %', SQLERRM;
     END;
   END LOOP;
-END $$;
-
--- The default of a column whose values the row's group can draw. It asks the router once in a statement; see OwnIds.
-CREATE FUNCTION omnisql.own_id(setting text, question text, placeholder bigint, sequence text) RETURNS bigint
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  statement CONSTANT text := extract(epoch FROM statement_timestamp());
-  answer text := current_setting(setting, true);
-  accepted int;
-BEGIN
-  IF split_part(answer, ' ', 1) IS DISTINCT FROM statement THEN
-    EXECUTE format('DELETE FROM omnisql.placeholder WHERE question = %L', question);
-    GET DIAGNOSTICS accepted = ROW_COUNT;
-    answer := set_config(setting, statement || ' ' || accepted, true);
-  END IF;
-  RETURN CASE split_part(answer, ' ', 2) WHEN '1' THEN placeholder ELSE omnisql.next_value(sequence) END;
-END $$;
-
--- The default that replaces nextval. A key is needed to find the group, and a sequence without blocks has values only in group 1.
--- The placeholder is random, because a statement with defaults can also have ids of its own. A domain would check what is generated from it.
-CREATE FUNCTION omnisql.drawing_default(sharded omnisql.sharded_table, target pg_attribute, source pg_sequence) RETURNS text
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  sequence CONSTANT text := source.seqrelid::regclass;
-  placeholder CONSTANT bigint := -random(1e8::bigint, CASE target.atttypid WHEN 'bigint'::regtype THEN 1e18 - 1 ELSE 2e9 END::bigint);
-BEGIN
-  IF sharded.id IS NULL OR target.attnum = sharded.key OR target.atttypid NOT IN ('integer'::regtype, 'bigint'::regtype)
-     OR source.seqincrement < 0 OR source.seqcycle OR source.seqmax < (CASE source.seqtypid WHEN 'bigint'::regtype THEN 2 ^ 53 ELSE 2 ^ 31 - 1 END)::bigint / 32
-     OR EXISTS (SELECT FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = target.attrelid AND attgenerated <> '' AND typtype = 'd') THEN
-    RETURN format('omnisql.next_value(%L)', sequence);
-  END IF;
-  RETURN format('omnisql.own_id(%L, %L, %s, %L)', format('omnisql_shard.own_id_%s_%s', target.attrelid, target.attnum),
-    concat_ws(' ', sharded.id, placeholder, encode(convert_to(target.attname, 'UTF8'), 'hex'), encode(convert_to(sequence, 'UTF8'), 'hex'),
-              (SELECT encode(convert_to(relname, 'UTF8'), 'hex') FROM pg_class WHERE oid = source.seqrelid)), placeholder, sequence);
 END $$;
 
 -- LIKE copies expressions without reading or evaluating them, so a superuser can run this.
@@ -199,11 +125,4 @@ BEGIN
     UNION ALL
     SELECT (c.oid, nspname, relname, relkind, false, false)::omnisql.client_table
     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'm')) AS t;
-END $$;
-
--- Refuses these functions and all DDL from now on.
-CREATE FUNCTION omnisql.seal(functions oid[]) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  EXECUTE format('REVOKE ALL ON FUNCTION %s FROM PUBLIC', array_to_string(functions::regprocedure[], ', '));
-  CREATE EVENT TRIGGER omnisql_sealed ON ddl_command_start EXECUTE FUNCTION omnisql.refuse_definition();
 END $$;

@@ -1,4 +1,4 @@
--- For Upsert. Like revised.sql, a router installs this in a group of an earlier revision.
+-- For Upsert.
 
 -- Raises PostgreSQL's error if the current subtransaction has written this version of a row. That has the session's newest transaction id.
 CREATE OR REPLACE FUNCTION omnisql.check_first_write(writer xid) RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
