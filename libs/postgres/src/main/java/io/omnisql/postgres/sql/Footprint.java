@@ -23,6 +23,9 @@ public record Footprint(
     /** That of harmless code. */
     public static final Footprint NONE = of();
 
+    /** That of code which is harmless, except to the next client of its backend. */
+    public static final Footprint COMPILED = of(Trait.COMPILED);
+
     /** Stands for a name that the node cannot read. */
     public static final String ANY_SETTING = "?";
 

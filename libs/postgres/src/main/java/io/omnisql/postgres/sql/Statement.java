@@ -139,6 +139,8 @@ public record Statement(
         CATCHES_REFUSAL,
         /** It may catch an error that the primary does not raise in a READ ONLY transaction either. */
         CATCHES_STANDBY_ERROR,
+        /** It may run a function that stays in the backend as it was compiled for this session and at this moment. */
+        COMPILED,
         CREATES_TABLESPACE,
         /** It names the view pg_omnisql.sessions, which the node creates on demand. */
         SESSIONS_VIEW,

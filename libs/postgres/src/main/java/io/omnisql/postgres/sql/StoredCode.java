@@ -85,7 +85,7 @@ public final class StoredCode {
             Footprint own = Footprint.of(Reason.FOREIGN_CODE);
             if (definition.source != null) {
                 var source = new Source(definition.source, Dialect.STANDARD);
-                own = source.footprint().unbound();
+                own = source.footprint().unbound().with(Compilation.of(definition.source));
                 caught.add(user, source);
                 rowless.add(user, source);
                 for (int word : source.words().codes()) {

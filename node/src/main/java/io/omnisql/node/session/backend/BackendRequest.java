@@ -77,7 +77,6 @@ final class BackendRequest {
     }
 
     void start(Ticket ticket) {
-        long startNanos = System.nanoTime();
         Target target = targets.create(pool.server());
         candidate = target;
         var _ = purpose.start(target, ticket).onComplete(opened -> {
@@ -86,7 +85,7 @@ final class BackendRequest {
             }
             candidate = null;
             Control.Admitted admitted = opened.succeeded() ? target.admitted() : null;
-            Lease lease = admitted == null ? null : new Lease(pool, target, admitted, startNanos);
+            Lease lease = admitted == null ? null : new Lease(pool, target, admitted);
             if (target.foundNoPlace()) {
                 pool.refused(this);
                 waitAgain();

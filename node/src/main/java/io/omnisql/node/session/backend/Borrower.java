@@ -37,7 +37,6 @@ public final class Borrower {
     /** The {@link Traces#marks} that a single backend of this session might have by now. */
     private Set<String> marks = Set.of();
 
-    private Lease.@Nullable Age loginAge;
     private @Nullable LastLogin login;
 
     /**
@@ -104,6 +103,12 @@ public final class Borrower {
         return lease == null || lease.isAnnounced()
                 ? first.processId()
                 : Objects.requireNonNull(pools).nextUnusedId();
+    }
+
+    /** Whether the session has no backend, or its role and database let it give one up. */
+    public boolean sharesBackend() {
+        return Stream.of(SITES).allMatch(site -> targets.get(site) == null)
+                || leases.values().stream().anyMatch(lease -> lease.admitted().mayShare());
     }
 
     /** Whether {@link #stopWaiting} can end the last {@link #open}. */
@@ -214,7 +219,6 @@ public final class Borrower {
             lease.setKind(new SessionKind(targets.parameters(), Origin.of(opened.greeting()), defaults, Set.of()));
         }
         kind = lease.kind();
-        loginAge = isLogin ? lease.age() : loginAge;
         leases.put(opened.target().site(), lease);
         lease.grant(this, isLogin);
     }
@@ -296,9 +300,6 @@ public final class Borrower {
         @Override
         public Future<Targets.Opened> adopt(Lease lease) {
             Target target = lease.target();
-            if (loginAge != null && lease.age().mayLackChangesOf(loginAge)) {
-                return Future.failedFuture(new UnsuitableBackend());
-            }
             return lease.reset(state.changedSettings(), state.statements().all(), limit)
                     .map(_ -> {
                         if (!state.hasReported(target.reports())) {

@@ -46,11 +46,11 @@ public final class CodeCache {
               UNION ALL SELECT oid, xmin::text FROM pg_trigger WHERE NOT tgisinternal
               UNION ALL SELECT oid, xmin::text FROM pg_attrdef
               UNION ALL SELECT oid, xmin::text FROM pg_constraint WHERE contype IN ('c', 'f')
-              UNION ALL SELECT oid, xmin::text FROM pg_type WHERE oid >= 16384 AND typtype = 'd'
+              UNION ALL SELECT oid, xmin::text FROM pg_type WHERE oid >= 16384 AND typtype IN ('d', 'e', 'r')
               UNION ALL SELECT inhrelid, xmin::text FROM pg_inherits
               UNION ALL SELECT objid, xmin::text FROM pg_depend WHERE refclassid = 'pg_proc'::regclass
               UNION ALL SELECT oid, nspname::text FROM pg_namespace WHERE nspname !~ '^pg_'
-              UNION ALL SELECT oid, concat(relname, relpersistence, relnamespace) FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'f')
+              UNION ALL SELECT oid, concat(relname, relpersistence, relnamespace) FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'f', 'c')
                 AND (relpersistence <> 't' OR relhastriggers OR relhasrules)) AS part (oid, version)""".formatted(Origin.DATABASE);
 
     private static final String DEFINITIONS = Script.resource("stored-code.sql");

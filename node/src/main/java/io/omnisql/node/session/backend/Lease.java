@@ -11,19 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A backend of a {@link BackendPool}, and the session that has it now. Event loop only. */
 final class Lease implements Target.Observer {
-    /** When a backend has started. */
-    record Age(Server server, long catalogVersion, long nanos) {
-        /** Whether it may have compiled a function before a change of a type that a backend of the other age has always seen. */
-        boolean mayLackChangesOf(Age other) {
-            boolean hasSameCatalog = server.equals(other.server)
-                    && catalogVersion == other.catalogVersion
-                    && catalogVersion != Replication.CATALOG_CHANGING;
-            return !hasSameCatalog && nanos - other.nanos < 0;
-        }
-    }
-
     private final BackendPool pool;
-    private final long startNanos;
     private final Target target;
     private final Control.Admitted admitted;
     private @Nullable Borrower holder;
@@ -36,8 +24,7 @@ final class Lease implements Target.Observer {
     /** The version of the catalog that the backend's prepared statements are known to fit. */
     private long statementsVersion;
 
-    Lease(BackendPool pool, Target target, Control.Admitted admitted, long startNanos) {
-        this.startNanos = startNanos;
+    Lease(BackendPool pool, Target target, Control.Admitted admitted) {
         this.pool = pool;
         this.target = target;
         this.admitted = admitted;
@@ -52,10 +39,6 @@ final class Lease implements Target.Observer {
 
     Control.Admitted admitted() {
         return admitted;
-    }
-
-    Age age() {
-        return new Age(target.server(), admitted.catalogVersion(), startNanos);
     }
 
     /** While the server has places, a client that logs in gets the process id of its backend. */

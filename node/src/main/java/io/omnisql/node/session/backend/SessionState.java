@@ -421,9 +421,11 @@ public final class SessionState {
      */
     public boolean isHarmlessAt(Target target, Statement statement) {
         StoredCode code = cache(target.site()).current(target);
-        return code != null
-                && !hasRefusedStatements
-                && code.behind(statement.names().words()).equals(Footprint.NONE);
+        if (code == null || hasRefusedStatements) {
+            return false;
+        }
+        Footprint reached = code.behind(statement.names().words());
+        return reached.equals(Footprint.NONE) || (target.traces().isPrivate() && reached.equals(Footprint.COMPILED));
     }
 
     /** Whether a transaction can begin at this target without {@link #readCodeAhead}. */

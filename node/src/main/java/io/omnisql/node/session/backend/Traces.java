@@ -4,7 +4,6 @@ import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
-import io.omnisql.postgres.sql.Words;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,19 +16,12 @@ final class Traces {
     /** Temporary objects leave their schema, and the node has not read what the others do. */
     private static final Set<Trait> PRIVATE = Set.of(Trait.RESOURCES, Trait.OPAQUE, Trait.UNREAD);
 
-    /** These settings decide what a name means. PL/pgSQL resolves the types of a function once, and no reset undoes that. */
-    private static final Set<String> OF_NAMES = Set.of("search_path", SessionProbe.ROLE, SessionProbe.AUTHORIZATION);
-
-    /** The other ways to write those after SET, and the seed of random(). */
-    private static final Set<String> LASTING =
-            Set.of("schema", "session", "authorization", "seed", Footprint.ANY_SETTING);
+    /** No reset undoes the seed of random(), or what the others and those of PL/pgSQL do to a function that is compiled under them. */
+    private static final Set<String> LASTING = Set.of("seed", "standard_conforming_strings", Footprint.ANY_SETTING);
 
     private final Set<String> marks = new HashSet<>();
     private boolean isPrivate;
     private boolean hasChangedSettings;
-
-    /** Whether a SET has changed what names mean, to a value that no survey has seen. */
-    private boolean hasUnseenNames;
 
     private boolean hasShownProcessId;
     private boolean callsSequences;
@@ -55,20 +47,9 @@ final class Traces {
                     || !statement.routines().isEmpty()) {
                 mayHaveDrawn();
             }
-            isPrivate |= hasUnseenNames && !statement.names().words().equals(Words.NONE);
             if (kind == Kind.SET) {
-                addSet(statement);
+                addSetting(statement.name());
             }
-        }
-    }
-
-    /** The node learns the value of a lasting SET from its survey. */
-    private void addSet(Statement set) {
-        if (set.has(Trait.SETTINGS) || set.has(Trait.RESETS)) {
-            hasUnseenNames |= set.has(Trait.SETTINGS) && isLasting(set.name());
-            addSetting(set.name());
-        } else {
-            addLocalSetting(set.name());
         }
     }
 
@@ -76,34 +57,26 @@ final class Traces {
     void add(PendingChanges changes) {
         hasShownProcessId |= changes.has(Trait.PROCESS_ID);
         readsSequences |= changes.has(Trait.LAST_VALUE);
-        isPrivate |= hasShownProcessId || changes.pin() != null || changes.has(Trait.RESOURCES);
+        isPrivate |= hasShownProcessId
+                || changes.pin() != null
+                || changes.has(Trait.RESOURCES)
+                || changes.has(Trait.COMPILED);
         hasChangedSettings |= changes.isKnown();
-        changes.localSettings().forEach(this::addLocalSetting);
+        changes.localSettings().forEach(this::addSetting);
     }
 
     /** The backend has these settings now. */
     void add(Map<String, String> settings) {
-        hasUnseenNames = false;
-        settings.forEach((name, value) -> {
-            if (OF_NAMES.contains(name)) {
-                mark(name + "=" + value);
-            } else if (isCustom(name)) {
-                mark(name);
-            }
-        });
-    }
-
-    private void addLocalSetting(String name) {
-        isPrivate |= isLasting(name);
-        addSetting(name);
-    }
-
-    private static boolean isLasting(String name) {
-        return OF_NAMES.contains(name) || LASTING.contains(name);
+        settings.keySet().forEach(this::addName);
     }
 
     private void addSetting(String name) {
         hasChangedSettings = true;
+        addName(name);
+    }
+
+    private void addName(String name) {
+        isPrivate |= LASTING.contains(name) || name.startsWith("plpgsql.");
         if (isCustom(name)) {
             mark(name);
         }
@@ -137,7 +110,7 @@ final class Traces {
         return isPrivate;
     }
 
-    /** What no reset removes: the names of custom settings, which stay defined as empty strings, and each search path and role. */
+    /** What no reset removes: the names of custom settings, which stay defined as empty strings. */
     Set<String> marks() {
         return marks;
     }

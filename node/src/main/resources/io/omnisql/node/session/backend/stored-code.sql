@@ -60,6 +60,10 @@ object (class, id, name, use, writes, tree) AS MATERIALIZED (
     FROM pg_event_trigger, unnest('{create, alter, drop, grant, revoke, reindex}'::name[]) AS verb WHERE evtevent <> 'login'),
 definition (name, use, source) AS (
   SELECT proname, use, source FROM routine
+  -- A search path can put a user's type before the built-in one of that name.
+  UNION ALL SELECT proname, use, 'declare variable users_type' FROM routine
+    WHERE source ~* (SELECT '\mdeclare\M.*\m(' || string_agg(typname, '|') || ')\M' FROM pg_type built_in
+      WHERE typnamespace = 'pg_catalog'::regnamespace AND EXISTS (SELECT FROM pg_type WHERE typname = built_in.typname AND oid <> built_in.oid))
   -- The SET clause of a function defines a custom setting for good.
   UNION ALL SELECT routine.proname, use, format('set local %I', split_part(setting, '=', 1))
     FROM routine JOIN pg_proc USING (oid), unnest(proconfig) AS setting WHERE setting ~ '^[^=]*[.]'
