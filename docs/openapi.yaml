@@ -901,6 +901,7 @@ components:
         standbyPid: {type: [integer, "null"], format: int32}
         pinReason: {type: [string, "null"]}
         pinObject: {type: [string, "null"]}
+        sharesBackend: {type: boolean, description: "Whether it has no backend, or its role and database let it give one up."}
     SessionGap:
       type: object
       properties:

@@ -34,6 +34,7 @@ public record SessionList(List<Session> sessions, List<Gap> gaps) {
      * @param standbyPid its backend at the standby of its node, if any
      * @param pinReason null unless it is pinned
      * @param pinObject the function or relation whose code has pinned it, if any
+     * @param sharesBackend whether it has no backend, or its role and database let it give one up
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Session(
@@ -51,7 +52,8 @@ public record SessionList(List<Session> sessions, List<Gap> gaps) {
             @Nullable Integer primaryPid,
             @Nullable Integer standbyPid,
             @Nullable String pinReason,
-            @Nullable String pinObject) {
+            @Nullable String pinObject,
+            boolean sharesBackend) {
 
         private Session hidden() {
             return new Session(
@@ -69,7 +71,8 @@ public record SessionList(List<Session> sessions, List<Gap> gaps) {
                     primaryPid,
                     standbyPid,
                     pinReason,
-                    null);
+                    null,
+                    sharesBackend);
         }
     }
 

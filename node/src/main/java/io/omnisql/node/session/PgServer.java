@@ -92,6 +92,8 @@ public final class PgServer implements ClientSessions {
     private final AtomicInteger nextLoop = new AtomicInteger();
     private volatile List<Context> loops = List.of();
     private volatile boolean isListening;
+    private volatile Supplier<CompletionStage<SessionList>> clusterSessions =
+            () -> CompletableFuture.completedFuture(new SessionList(List.of(), List.of()));
 
     /** Creates the server; {@link #start} makes it listen. Without {@code encryption} it refuses TLS. */
     public PgServer(
@@ -99,7 +101,7 @@ public final class PgServer implements ClientSessions {
         this.vertx = vertx;
         this.settings = settings;
         var sockets = new Sockets(vertx, log);
-        var admission = new Admission(replication, settings.backendsMax());
+        var admission = new Admission(replication, settings.backendsMax(), () -> clusterSessions.get());
         this.primary = new PrimarySessions(replication, sockets, admission);
         this.standby = new StandbySessions(replication, sockets, admission);
         this.registry = new SessionRegistry(replication.self(), settings.clientConnectionsMax());
@@ -242,6 +244,11 @@ public final class PgServer implements ClientSessions {
     /** The backends of this node's clients, and the waits for them. */
     public BackendPools.Totals backends() {
         return pools.totals();
+    }
+
+    /** Lets a CONNECTION LIMIT count the sessions of all nodes, also those without a backend. The listing must end within a few seconds. */
+    public void countSessionsWith(Supplier<CompletionStage<SessionList>> listing) {
+        clusterSessions = listing;
     }
 
     /** The sessions of this node's clients, with this name for the node. */

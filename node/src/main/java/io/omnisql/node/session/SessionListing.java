@@ -51,7 +51,8 @@ final class SessionListing {
                 processId(session, Site.LEADER),
                 processId(session, Site.STANDBY),
                 pin == null ? null : pin.reason().name().toLowerCase(Locale.ROOT),
-                pin == null || pin.object().isEmpty() ? null : pin.object()));
+                pin == null || pin.object().isEmpty() ? null : pin.object(),
+                session.borrower().sharesBackend()));
     }
 
     private static @Nullable Integer processId(Session session, Site site) {

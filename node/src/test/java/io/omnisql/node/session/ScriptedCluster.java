@@ -2,6 +2,7 @@ package io.omnisql.node.session;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.omnisql.admin.SessionList;
 import io.omnisql.base.hba.HbaRules;
 import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.node.replication.FailureCauses;
@@ -51,6 +52,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,7 @@ final class ScriptedCluster implements AutoCloseable {
     volatile CompletableFuture<Void> barrier = completedFuture(null);
     final AtomicInteger barriers = new AtomicInteger();
     final AtomicInteger barriersWithIds = new AtomicInteger();
+    final AtomicInteger listings = new AtomicInteger();
     final AtomicInteger catalogVersion = new AtomicInteger();
     volatile long leadersIndex = 1;
     volatile LongSupplier decidedPosition = () -> 0;
@@ -122,8 +125,19 @@ final class ScriptedCluster implements AutoCloseable {
             throw new SQLException(e);
         }
         nodes = List.of(new Node(1, encryption, secret, backendsMax), new Node(2, encryption, secret, backendsMax));
+        nodes.forEach(node -> node.server.countSessionsWith(this::sessions));
         restartStandby();
         beginTerm();
+    }
+
+    private CompletionStage<SessionList> sessions() {
+        listings.incrementAndGet();
+        return server(1)
+                .listSessions("1")
+                .thenCombine(
+                        server(2).listSessions("2"),
+                        (first, second) -> new SessionList(
+                                Stream.concat(first.stream(), second.stream()).toList(), List.of()));
     }
 
     /** A PostgreSQL that has the node's own role. */

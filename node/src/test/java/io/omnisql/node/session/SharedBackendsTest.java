@@ -81,7 +81,9 @@ class SharedBackendsTest {
                 "CREATE FUNCTION hidden(text) RETURNS void LANGUAGE plpgsql AS $$BEGIN EXECUTE $1; END$$",
                 "CREATE FUNCTION add_row() RETURNS void LANGUAGE sql AS 'INSERT INTO t DEFAULT VALUES'",
                 "CREATE FUNCTION own_process() RETURNS int LANGUAGE sql AS 'SELECT pg_backend_pid()'",
-                "CREATE FUNCTION planned_time() RETURNS timestamptz LANGUAGE plpgsql AS $$BEGIN RETURN 'now'::timestamptz; END$$",
+                "CREATE FUNCTION folded_time() RETURNS timestamptz IMMUTABLE LANGUAGE sql AS 'SELECT clock_timestamp()'",
+                "CREATE FUNCTION planned_time() RETURNS timestamptz LANGUAGE plpgsql AS 'BEGIN RETURN folded_time(); END'",
+                "CREATE FUNCTION first_time() RETURNS timestamptz LANGUAGE plpgsql AS $$BEGIN RETURN 'now'::timestamptz; END$$",
                 "CREATE FUNCTION scratch() RETURNS void LANGUAGE plpgsql AS 'BEGIN CREATE TEMP TABLE x () ON COMMIT DROP; END'",
                 "CREATE FUNCTION refused() RETURNS void LANGUAGE plpgsql AS $$BEGIN PERFORM local_tenant(); RAISE SQLSTATE '25006'; END$$",
                 "CREATE FUNCTION folded_memory() RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT current_setting('work_mem')$$",
@@ -92,6 +94,11 @@ class SharedBackendsTest {
                 "CREATE SCHEMA exact CREATE TABLE price (p numeric)",
                 "CREATE TABLE price (p int)",
                 "CREATE FUNCTION typed() RETURNS text LANGUAGE plpgsql AS 'DECLARE x price.p%TYPE := 1.5; BEGIN RETURN x; END'",
+                "CREATE VIEW typed_view AS SELECT typed()",
+                "CREATE DOMAIN exact.int2 AS numeric",
+                "CREATE FUNCTION shadowed() RETURNS text LANGUAGE plpgsql AS 'DECLARE x int2 := 1.5; BEGIN RETURN x; END'",
+                "CREATE FUNCTION summed() RETURNS text LANGUAGE plpgsql AS 'DECLARE x text; BEGIN x := pg_typeof(sum(p)) FROM price; RETURN x; END'",
+                "CREATE FUNCTION escaped() RETURNS text LANGUAGE plpgsql AS $$BEGIN RAISE 'a\\tb'; END$$",
                 "RESET ROLE",
                 "CREATE FUNCTION quiet() RETURNS text SECURITY DEFINER RETURN set_config('log_min_duration_statement', '1h', false)",
                 "CREATE FUNCTION with_tenant() RETURNS int SET app.tenant = 'a' LANGUAGE sql AS 'SELECT 1'",
@@ -196,6 +203,8 @@ class SharedBackendsTest {
             BEGIN; SET LOCAL search_path = exact; SELECT public.typed(); COMMIT ~ SELECT typed()
             BEGIN; SET search_path = exact; SELECT public.typed(); ROLLBACK ~ SELECT typed()
             SELECT set_config('search_path', 'exact', false); SELECT public.typed(); RESET search_path ~ SELECT typed()
+            BEGIN; SET LOCAL search_path = exact, pg_catalog; SELECT public.shadowed(); COMMIT ~ SELECT shadowed()
+            BEGIN; SET LOCAL search_path = exact; SELECT public.summed(); COMMIT ~ SELECT summed()
             SELECT 1 INTO TEMP x; DROP TABLE x                 ~ SELECT pg_my_temp_schema()
             SELECT scratch()                                   ~ SELECT pg_my_temp_schema()
             BEGIN; CREATE FUNCTION once() RETURNS int SET app.tenant = 'a' RETURN 1; SELECT once(); ROLLBACK ~ SHOW app.tenant
@@ -380,6 +389,69 @@ class SharedBackendsTest {
 
         assertThat(whole.value("SELECT public.typed()")).isEqualTo("2");
         assertThat(exact.value("SELECT public.typed()")).isEqualTo("1.5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT typed()", "TABLE typed_view"})
+    void functionIsNotCompiledForTheSearchPathThatAClientHasLeft(String call) throws IOException {
+        WireClient other = open(LEADER);
+        WireClient first = open(LEADER);
+        first.run("SELECT 1");
+        assertThat(first.value(call)).isEqualTo("2");
+
+        other.run("SET search_path = exact");
+
+        assertThat(other.value("SELECT public.typed()")).isEqualTo("1.5");
+    }
+
+    @Test
+    void functionIsNotCompiledForTheTypesBeforeAMigration() throws Exception {
+        WireClient other = open(LEADER);
+        open(LEADER).run("SELECT typed()");
+        other.run("SELECT 1");
+
+        change("ALTER TABLE price ALTER p TYPE numeric");
+        try {
+            assertThat(other.value("SELECT typed()")).isEqualTo("1.5");
+        } finally {
+            change("ALTER TABLE price ALTER p TYPE int");
+        }
+    }
+
+    @Test
+    void functionDoesNotKeepTheTimeOfAnotherClientsCall() throws IOException {
+        WireClient other = open(LEADER);
+        open(LEADER).run("SELECT first_time()");
+
+        assertThat(other.value("SELECT first_time() = now()")).isEqualTo("t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET", "BEGIN; SET LOCAL"})
+    void functionIsNotCompiledWithAnotherClientsEscapes(String set) throws IOException {
+        WireClient other = open(LEADER);
+        WireClient first = open(LEADER);
+        first.run(set + " standard_conforming_strings = off");
+        assertThat(first.query("SELECT escaped()")).contains("a\tb");
+        first.run("ROLLBACK");
+
+        assertThat(other.query("SELECT escaped()")).contains("a\\tb");
+    }
+
+    @Test
+    void clientsWithOwnSearchPathsAndRolesShareOneBackend() throws IOException {
+        WireClient whole = open(LEADER);
+        WireClient exact = open(LEADER);
+        whole.run("SET search_path = whole");
+        exact.run("SET search_path = exact");
+        String process = whole.value(PROCESS);
+
+        assertThat(whole.value("SELECT public.summed()")).isEqualTo("bigint");
+        assertThat(exact.value("SELECT public.summed()")).isEqualTo("numeric");
+        assertThat(exact.query("BEGIN; SET LOCAL ROLE reader; SELECT public.summed(); COMMIT"))
+                .contains("E[42P01");
+        exact.run("ROLLBACK");
+        assertThat(whole.value(PROCESS)).isEqualTo(process);
     }
 
     @ParameterizedTest
@@ -816,6 +888,51 @@ class SharedBackendsTest {
         open(LEADER);
 
         assertThatThrownBy(() -> open(LEADER, "omnisql.timeout=300ms")).hasMessageStartingWith("53300");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, role, " + ROLE, "2, role, " + ROLE, "2, database, " + TestCluster.DATABASE})
+    void connectionLimitCountsEarlierSessionsWithoutABackend(int node, String kind, String name) throws Exception {
+        cluster.close();
+        cluster = ScriptedCluster.withBackends(postgres, 2);
+        open(node);
+        WireClient leaving = open(node);
+        WireClient last = open(node);
+
+        change("ALTER %s %s CONNECTION LIMIT 3".formatted(kind, name));
+
+        assertThatThrownBy(() -> open(LEADER))
+                .hasMessageStartingWith("53300")
+                .hasMessageContaining("too many connections for " + kind);
+        assertThat(last.value("SELECT 1")).isEqualTo("1");
+        leaving.close();
+        until(() -> cluster.server(node).sessions() == 2);
+        assertThat(open(LEADER).value("SELECT 1")).isEqualTo("1");
+    }
+
+    @Test
+    void connectionLimitCountsIdleSessionsOfAFormerPrimary() throws Exception {
+        change("ALTER ROLE " + ROLE + " CONNECTION LIMIT 1");
+        WireClient idle = open(FOLLOWER);
+
+        cluster.beginTerm();
+        until(() -> backendsOfClients() == 0);
+
+        assertThatThrownBy(() -> open(LEADER)).hasMessageContaining("too many connections for role");
+        assertThat(idle.value("SELECT 1")).isEqualTo("1");
+    }
+
+    @Test
+    void loginsAskNoOtherNodeWhilePostgresSeesAllSessions() throws Exception {
+        open(LEADER).close();
+        assertThat(cluster.listings).hasValue(0);
+        until(() -> cluster.server(LEADER).sessions() == 0);
+
+        change("ALTER ROLE " + ROLE + " CONNECTION LIMIT 5");
+        open(LEADER).close();
+        open(LEADER).close();
+
+        assertThat(cluster.listings).hasValue(1);
     }
 
     @Test

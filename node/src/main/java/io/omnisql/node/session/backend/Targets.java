@@ -3,6 +3,7 @@ package io.omnisql.node.session.backend;
 import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.session.leader.PrimarySessions;
+import io.omnisql.node.session.pool.Admission;
 import io.omnisql.node.session.pool.Ticket;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
@@ -117,6 +118,9 @@ public final class Targets {
     /** Starts the backend. Fails with {@link SqlFailure} if PostgreSQL refuses the client, otherwise if it is unavailable. */
     Future<Opened> start(Target target, @Nullable Ticket ticket, Duration limit) {
         var all = new LinkedHashMap<>(origin == null ? parameters : origin.addTo(parameters));
+        if (origin == null && !isSuperuser) {
+            all.put(Admission.LOGIN, "on");
+        }
         if (ticket != null) {
             all.put(Ticket.PARAMETER, ticket.text());
         }

@@ -1,7 +1,10 @@
 package io.omnisql.node.session.pool;
 
 import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.pool.ConnectionLimits.Limits;
 import java.io.IOException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +30,8 @@ final class LoginFacts implements AutoCloseable {
             SELECT pg_catalog.pg_has_role(r.oid, 'pg_use_reserved_connections', 'USAGE'),
                    rolconnlimit = -1 AND datconnlimit = -1 AND NOT dathasloginevt,
                    (SELECT coalesce(pg_catalog.hashtextextended(pg_catalog.string_agg(s::text, '' ORDER BY setdatabase, setrole), 0), 0)
-                      FROM pg_catalog.pg_db_role_setting s WHERE setdatabase IN (0, d.oid) AND setrole IN (0, r.oid))
+                      FROM pg_catalog.pg_db_role_setting s WHERE setdatabase IN (0, d.oid) AND setrole IN (0, r.oid)),
+                   rolname, r.oid, CASE WHEN rolsuper THEN -1 ELSE rolconnlimit END, datname, CASE WHEN rolsuper THEN -1 ELSE datconnlimit END
               FROM pg_catalog.pg_roles r, pg_catalog.pg_database d
              WHERE rolname = ?::pg_catalog.name AND datname = ?::pg_catalog.name""";
 
@@ -39,8 +43,8 @@ final class LoginFacts implements AutoCloseable {
      * @param defaults a digest of what ALTER ROLE and ALTER DATABASE have set
      * @param catalogVersion the {@link Replication#catalogVersion} before they were read
      */
-    record Facts(boolean isAdministrator, boolean mayShare, long defaults, long catalogVersion) {
-        static final Facts UNKNOWN = new Facts(false, false, 0, Replication.CATALOG_CHANGING);
+    record Facts(boolean isAdministrator, boolean mayShare, long defaults, long catalogVersion, Limits limits) {
+        static final Facts UNKNOWN = new Facts(false, false, 0, Replication.CATALOG_CHANGING, Limits.NONE);
     }
 
     private record Key(Object server, long catalogVersion, String role, String database) {}
@@ -95,11 +99,7 @@ final class LoginFacts implements AutoCloseable {
         try {
             return replication
                     .queries()
-                    .list(
-                            QUERY,
-                            row -> new Facts(row.getBoolean(1), row.getBoolean(2), row.getLong(3), key.catalogVersion),
-                            key.role,
-                            key.database)
+                    .list(QUERY, row -> factsIn(row, key.catalogVersion), key.role, key.database)
                     .stream()
                     .findFirst()
                     .orElse(Facts.UNKNOWN);
@@ -107,6 +107,11 @@ final class LoginFacts implements AutoCloseable {
             LOG.debugf("A session keeps its backend, because its role cannot be looked up: cause=%s", e.getMessage());
             return Facts.UNKNOWN;
         }
+    }
+
+    private static Facts factsIn(ResultSet row, long catalogVersion) throws SQLException {
+        var limits = new Limits(row.getString(4), row.getString(5), row.getInt(6), row.getString(7), row.getInt(8));
+        return new Facts(row.getBoolean(1), row.getBoolean(2), row.getLong(3), catalogVersion, limits);
     }
 
     @Override
