@@ -59,7 +59,7 @@ Some tests need a complete PostgreSQL 17 with pg_rewind, and are skipped without
 installation set OMNISQL_TEST_POSTGRES_PROGRAMS to its bin folder; all users must be able to enter that.
 Those of a major upgrade also need a complete 18: Debian's postgresql-18, or the bin folder in OMNISQL_TEST_POSTGRES_NEXT_PROGRAMS.
 With OMNISQL_TEST_POSTGRES_VERSION=18 or 19 the node's cluster tests and the groups fast and regression run that version, which this script
-installs.
+installs. The tests with routers follow only to 18.
 
 The seeds of random tests depend on the last commit that changed more than documents, so repeated runs of the same code have the same
 result. A failure prints the command that repeats it.
@@ -126,7 +126,7 @@ select_postgresql() {
     if [ "$what" = fast ]; then
       export OMNISQL_TEST_POSTGRES_VERSION=$postgresql_version OMNISQL_TEST_POSTGRES_PROGRAMS=$programs
     else
-      echo "The node's cluster tests run on $("$programs/postgres" --version)"
+      echo "The cluster tests that support it run on $("$programs/postgres" --version)"
       postgresql_options=("-Dtest.postgresVersion=$postgresql_version" "-Dtest.postgresPrograms=$programs")
     fi
   fi

@@ -1838,8 +1838,8 @@ spec:
                     \ the version is a major one"
                   rule: "!has(self.postgresql.version) || !self.postgresql.version.contains('.')\
                     \ || !has(self.images.postgres)"
-                - message: "a sharded database needs PostgreSQL 17"
-                  rule: "!has(self.postgresql.version) || self.postgresql.version.startsWith('17')"
+                - message: "a sharded database needs PostgreSQL 17 or 18"
+                  rule: "!has(self.postgresql.version) || self.postgresql.version.matches('^(17|18)')"
                 - message: "max_prepared_transactions must not be 0: transactions\
                     \ across groups are prepared"
                   rule: "!('max_prepared_transactions' in self.postgresql.parameters)\

@@ -108,6 +108,29 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- The tests with routers on PostgreSQL 18. With any other version they keep 17. -->
+    <profile>
+      <id>postgresql-18</id>
+      <activation>
+        <property>
+          <name>test.postgresVersion</name>
+          <value>18</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <OMNISQL_TEST_POSTGRES_VERSION>${test.postgresVersion}</OMNISQL_TEST_POSTGRES_VERSION>
+                <OMNISQL_TEST_POSTGRES_PROGRAMS>${test.postgresPrograms}</OMNISQL_TEST_POSTGRES_PROGRAMS>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 
   <build>

@@ -1,6 +1,5 @@
 package io.omnisql.router;
 
-import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.server.PostgresBinaries;
 import io.omnisql.postgres.server.PostgresServer;
@@ -41,7 +40,8 @@ final class Router {
     /** Returns only by an exception. */
     static void run(Path file, RouterSettings settings) throws IOException {
         var monitoring = new Monitoring(settings.admin(), settings.access().secret());
-        var groups = new Groups(settings.groups(), settings.access().secret(), settings.groupTls());
+        var groups = new Groups(settings.groups(), settings.access().secret(), settings.groupTls())
+                .requiring(settings.postgres().version());
         PostgresServer server = postgres(settings.postgres(), settings.access().clientsMax());
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server)));
         Catalog catalog = awaitCatalog(groups, server);
@@ -95,11 +95,16 @@ final class Router {
 
     private static Catalog catalog(Groups groups, PostgresServer server) throws IOException {
         try {
-            return new Catalog(groups);
+            return catalogAfterUpgrade(groups, server);
         } catch (SqlFailure noGroupYet) {
             Adoption.run(groups, server);
-            return new Catalog(groups);
+            return catalogAfterUpgrade(groups, server);
         }
+    }
+
+    private static Catalog catalogAfterUpgrade(Groups groups, PostgresServer server) throws IOException {
+        MajorUpgrade.await(groups, server);
+        return new Catalog(groups);
     }
 
     private static PostgresServer postgres(RouterSettings.Postgres chosen, int clientsMax) throws IOException {
@@ -112,12 +117,12 @@ final class Router {
                 SESSIONS_PER_CLIENT * clientsMax + OWN_SESSIONS + Engine.SPARE_SESSIONS,
                 Engine.PARAMETERS);
         if (chosen.control().isPresent()) {
-            return PostgresServer.sidecar(settings, chosen.control().get(), PostgresVersion.OF_ROUTERS);
+            return PostgresServer.sidecar(settings, chosen.control().get(), chosen.version());
         }
         return PostgresServer.embedded(
                 settings,
                 chosen.programs().isPresent()
-                        ? new PostgresBinaries(chosen.programs().get().toAbsolutePath(), PostgresVersion.OF_ROUTERS)
+                        ? new PostgresBinaries(chosen.programs().get().toAbsolutePath(), chosen.version())
                         : PostgresBinaries.unpackedIn(
                                 chosen.binaries().isPresent()
                                         ? chosen.binaries().get()

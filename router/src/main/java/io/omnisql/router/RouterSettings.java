@@ -3,6 +3,7 @@ package io.omnisql.router;
 import io.omnisql.base.file.SettingsFile;
 import io.omnisql.base.file.TextFile;
 import io.omnisql.base.hba.HbaFile;
+import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.base.settings.SettingException;
 import io.omnisql.base.settings.Settings;
 import io.omnisql.postgres.login.RouterSecret;
@@ -40,6 +41,10 @@ record RouterSettings(
         Balancer balancer,
         boolean isAutomatic) {
     private static final String PREFIX = "omnisql.router.";
+
+    /** It overrides the file, which routers of two versions share during an upgrade on Kubernetes. */
+    private static final String VERSION_VARIABLE = "OMNISQL_ROUTER_POSTGRES_VERSION";
+
     private static final Pattern GROUP = Pattern.compile(Pattern.quote(PREFIX) + "groups\\.([1-9]\\d{0,2})");
     private static final Pattern ADDRESS = Pattern.compile("\\[?([^\\[\\]\\s]+?)]?:(\\d{1,5})");
     private static final long CLIENTS_MAX = 10_000;
@@ -48,6 +53,7 @@ record RouterSettings(
 
     /** Where the router's PostgreSQL has its files and programs, as for a node. With a control folder it runs in another container. */
     record Postgres(
+            PostgresVersion version,
             Path folder,
             Optional<Path> sockets,
             Optional<Path> programs,
@@ -94,16 +100,34 @@ record RouterSettings(
                 access,
                 authorities.isEmpty() ? null : Tls.ofClient(authorities.get()),
                 new InetSocketAddress(values.text("admin.host", "127.0.0.1"), values.port("admin.port")),
-                new Postgres(
-                        values.requiredPath("data-folder").toAbsolutePath().resolve("router-postgresql"),
-                        values.path("postgres.socket-folder"),
-                        values.path("postgres.programs-folder"),
-                        values.path("postgres.binaries-folder"),
-                        values.path("postgres.control-folder")),
+                postgres(values),
                 new Balancer(
                         values.integer("rebalance.range-bytes-max", 4L << 30, BYTES_MIN, BYTES_MAX),
                         values.integer("rebalance.imbalance-bytes-min", 256L << 20, BYTES_MIN, BYTES_MAX)),
                 values.flag("rebalance.automatic", true));
+    }
+
+    private static Postgres postgres(Settings values) {
+        String inFile = values.text("postgres.version", "17");
+        String major = System.getenv().getOrDefault(VERSION_VARIABLE, inFile);
+        var postgres = new Postgres(
+                PostgresVersion.find(major)
+                        .filter(PostgresVersion::supportsSharding)
+                        .orElseThrow(() ->
+                                new SettingException(PREFIX + "postgres.version", PostgresVersion.SHARDING_NEEDS)),
+                values.requiredPath("data-folder").toAbsolutePath().resolve("router-postgresql"),
+                values.path("postgres.socket-folder"),
+                values.path("postgres.programs-folder"),
+                values.path("postgres.binaries-folder"),
+                values.path("postgres.control-folder"));
+        require(
+                postgres.version == PostgresVersion.DEFAULT
+                        || postgres.programs.isPresent()
+                        || postgres.control.isPresent(),
+                "postgres.programs-folder",
+                "PostgreSQL " + major + " needs it, because the embedded binaries have version "
+                        + PostgresVersion.DEFAULT);
+        return postgres;
     }
 
     private static SqlPort.Access access(Settings values) throws IOException {

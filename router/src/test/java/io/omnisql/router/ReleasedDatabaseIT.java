@@ -4,6 +4,7 @@ import static io.omnisql.router.TestDatabase.stateOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnisql.testkit.NeedsPostgres17;
 import io.omnisql.testkit.ReleaseBuild;
 import io.omnisql.testkit.TestCluster;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes and a router of the first release with sharding write a sharded database, and the current programs take it over. */
 @Tag("long")
+@NeedsPostgres17
 class ReleasedDatabaseIT {
     private static final String ROWS =
             "SELECT a::text FROM account a UNION ALL SELECT p::text FROM payments p UNION ALL SELECT c::text FROM currency c ORDER BY 1";
@@ -30,7 +32,9 @@ class ReleasedDatabaseIT {
             TestRouter old = database.addRouter(Map.of());
             fill(old);
             List<String> rows = old.query(ROWS);
-            dieAfterADecision(old);
+            old.dieAfterTheDecisionOf("INSERT INTO account VALUES (0, 0), (400, 0)");
+            assertThat(database.group(2).query("SELECT gid FROM pg_prepared_xacts"))
+                    .hasSize(1);
             database.useRelease(null);
             for (TestCluster group : groups) {
                 group.node(1).stop();
@@ -79,15 +83,6 @@ class ReleasedDatabaseIT {
                 "INSERT INTO payment SELECT generate_series(101, 200)",
                 "INSERT INTO payment SELECT generate_series(201, 300)",
                 "CALL omnisql.move_range('account', 250, 2)");
-    }
-
-    private static void dieAfterADecision(TestRouter router) throws SQLException {
-        var trap = new Wire.Trap(List.of("COMMIT PREPARED"), false, router::kill);
-        router.wires().forEach(wire -> wire.set(trap));
-        try (Connection client = router.connect()) {
-            assertThat(stateOf(client, "INSERT INTO account VALUES (0, 0), (400, 0)"))
-                    .startsWith("08");
-        }
     }
 
     private static void readsButDoesNotWriteReferenceTables(TestRouter old) throws SQLException {

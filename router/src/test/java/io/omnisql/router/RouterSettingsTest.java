@@ -51,6 +51,8 @@ class RouterSettingsTest {
             tls.required=true                | tls.required: it needs a certificate
             tls.client-authority-file=ca.crt | tls.client-authority-file: it has no effect
             sql.hba-file=/missing            | sql.hba-file: /missing cannot be read
+            postgres.version=19              | postgres.version: a sharded database needs PostgreSQL 17 or 18
+            postgres.version=18              | postgres.programs-folder: PostgreSQL 18 needs it
             retired-groups=1                 | retired-groups: '1' is not
             rebalance.automatic=yes          | rebalance.automatic: 'yes' is not true or false
             rebalance.range-bytes-max=1GB    | rebalance.range-bytes-max: '1GB' is not a whole number

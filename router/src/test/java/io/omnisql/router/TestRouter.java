@@ -3,7 +3,9 @@ package io.omnisql.router;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.testkit.FreePorts;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.ReleaseBuild;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
@@ -52,6 +54,12 @@ final class TestRouter implements AutoCloseable {
                 "sql.port", Integer.toString(sqlPort),
                 "admin.port", Integer.toString(adminPort),
                 "rebalance.automatic", "false"));
+        if (PostgresPrograms.VERSION != PostgresVersion.DEFAULT) {
+            settings.put("postgres.version", PostgresPrograms.VERSION.toString());
+            settings.put(
+                    "postgres.programs-folder",
+                    PostgresPrograms.binaries().folder().toString());
+        }
     }
 
     /** A running router reads its groups again. */
@@ -189,6 +197,15 @@ final class TestRouter implements AutoCloseable {
 
     int sqlPort() {
         return sqlPort;
+    }
+
+    /** Runs a write across groups, and is killed when its home has committed. So the other parts stay prepared. */
+    void dieAfterTheDecisionOf(String sql) throws SQLException {
+        var trap = new Wire.Trap(List.of("omnisql.decision (id, token)", "COMMIT\0"), true, this::kill);
+        wires().forEach(wire -> wire.set(trap));
+        try (Connection client = connect()) {
+            assertThat(TestDatabase.stateOf(client, sql)).startsWith("08");
+        }
     }
 
     /** SIGKILL. Its PostgreSQL ends with it. */

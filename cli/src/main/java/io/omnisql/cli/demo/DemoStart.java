@@ -47,8 +47,8 @@ record DemoStart(Caller caller, Place place, DemoOptions options) {
             throw Caller.failure(
                     "gateways cannot be used with groups. Start without groups and with '--gateways 0' to remove them");
         }
-        if (version() != PostgresVersion.OF_ROUTERS) {
-            throw Caller.failure("groups need PostgreSQL " + PostgresVersion.OF_ROUTERS);
+        if (!version().supportsSharding()) {
+            throw Caller.failure(PostgresVersion.SHARDING_NEEDS);
         }
         prepare("node", "router");
         ShardedDatabase database = place.database(caller);
@@ -70,6 +70,9 @@ record DemoStart(Caller caller, Place place, DemoOptions options) {
                 .orElse(PostgresVersion.DEFAULT);
         PostgresVersion chosen =
                 options.postgresVersion == null ? stored : PostgresVersion.parse(options.postgresVersion);
+        if (chosen != stored && !options.fresh && place.database(caller).exists()) {
+            throw Caller.failure("the sharded database has PostgreSQL " + stored + ". --fresh deletes it");
+        }
         if (chosen != stored
                 && !options.fresh
                 && place.cluster(caller).nodes().getFirst().folder().exists()) {

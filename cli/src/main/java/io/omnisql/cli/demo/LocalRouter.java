@@ -40,6 +40,7 @@ record LocalRouter(Caller caller, DataFolder folder, LocalPorts ports) {
                         .collect(Collectors.joining(","))));
         folder.read(DataFolder.POSTGRES_PROGRAMS)
                 .ifPresent(path -> lines.add(setting("postgres.programs-folder", path)));
+        folder.read(DataFolder.POSTGRES_VERSION).ifPresent(major -> lines.add(setting("postgres.version", major)));
         for (int i = 0; i < groups.size(); i++) {
             String addresses = groups.get(i).possibleNodes().stream()
                     .map(node -> Loopback.address(node.ports().sql()))

@@ -132,7 +132,9 @@ record ShardedDatabase(Caller caller, DataFolder folder, LocalPorts ports) {
         DataFolder own = group.folder();
         own.createSecret(DataFolder.PASSWORD, () -> TextFiles.read(folder.file(DataFolder.PASSWORD)));
         own.write(DataFolder.PORT_OFFSET, group.ports().offset());
-        folder.read(DataFolder.POSTGRES_PROGRAMS).ifPresent(path -> own.write(DataFolder.POSTGRES_PROGRAMS, path));
+        for (String choice : List.of(DataFolder.POSTGRES_VERSION, DataFolder.POSTGRES_PROGRAMS)) {
+            folder.read(choice).ifPresent(value -> own.write(choice, value));
+        }
         group.start();
     }
 

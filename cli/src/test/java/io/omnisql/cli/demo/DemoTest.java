@@ -51,7 +51,7 @@ class DemoTest {
             demo --fresh --backup DATA/node-1/b   | backups must not be in the folder of a node
             demo --postgres-programs DATA         | needs a folder that contains the program postgres
             demo --postgres-version 16            | needs one of 17, 18, 19
-            demo --postgres-version 18 --groups 2 | groups need PostgreSQL 17
+            demo --postgres-version 19 --groups 2 | needs PostgreSQL 17 or 18
             load --unknown                        | unknown option --unknown
             load --output check                   | no cluster is running. Start one with omnisql demo
             load check                            | check needs a workload

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 
 /**
- * Marks a cluster test of the node that must begin on PostgreSQL 17, such as one with an earlier release. When the others run on a newer
- * version, Maven runs it on 17 in a JVM of its own.
+ * Marks a cluster test that must begin on PostgreSQL 17, such as one with an earlier release. When the others run on a newer
+ * version, Maven runs one of the node on 17 in a JVM of its own, and skips one of the router.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -19,6 +19,7 @@ public final class PostgresPrograms {
             PostgresVersion.parse(System.getenv().getOrDefault("OMNISQL_TEST_POSTGRES_VERSION", "17"));
 
     private static final String VARIABLE = "OMNISQL_TEST_POSTGRES_PROGRAMS";
+    private static final String NEXT_VARIABLE = "OMNISQL_TEST_POSTGRES_NEXT_PROGRAMS";
     private static final String FOLDER = System.getenv().getOrDefault(VARIABLE, "");
 
     private PostgresPrograms() {}
@@ -44,6 +45,19 @@ public final class PostgresPrograms {
     public static String path(String program) {
         assumeAvailable();
         return FOLDER + "/" + program;
+    }
+
+    /** The folder of PostgreSQL 18, for an upgrade. Skips the test unless both versions are complete. */
+    public static String next() {
+        assumeAvailable();
+        String folder = System.getenv().getOrDefault(NEXT_VARIABLE, "");
+        if (VERSION != PostgresVersion.V17 || !Files.exists(Path.of(folder, "pg_upgrade"))) {
+            String reason = "SKIPPED: run on PostgreSQL 17, and set " + NEXT_VARIABLE
+                    + " to the bin folder of a complete PostgreSQL 18";
+            System.err.println(reason);
+            abort(reason);
+        }
+        return folder;
     }
 
     /** Skips the test if the programs are missing. */

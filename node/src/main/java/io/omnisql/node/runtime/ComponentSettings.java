@@ -58,9 +58,9 @@ record ComponentSettings(
     static ComponentSettings of(NodeConfig config) {
         require(
                 config.sql().routerSecretFile().isEmpty()
-                        || NodePostgres.version(config.postgres()) == PostgresVersion.OF_ROUTERS,
+                        || NodePostgres.version(config.postgres()).supportsSharding(),
                 PostgresVersion.KEY,
-                "a group of a sharded database needs PostgreSQL " + PostgresVersion.OF_ROUTERS);
+                PostgresVersion.SHARDING_NEEDS);
         require(config.sql().maxClients().orElse(1) > 0, "omnisql.sql.max-clients", "must be positive");
         NodePostgres.check(config.postgres());
         Duration drainTimeout = config.node().drainTimeout();

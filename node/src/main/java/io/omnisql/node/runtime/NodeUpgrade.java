@@ -80,8 +80,8 @@ final class NodeUpgrade implements UpgradeHost, AutoCloseable {
 
     @Override
     public Optional<String> objectionTo(PostgresVersion version) {
-        if (parts.config().sql().routerSecretFile().isPresent()) {
-            return Optional.of("a group of a sharded database needs PostgreSQL " + PostgresVersion.OF_ROUTERS);
+        if (parts.config().sql().routerSecretFile().isPresent() && !version.supportsSharding()) {
+            return Optional.of(PostgresVersion.SHARDING_NEEDS);
         }
         try {
             PostgresParameters.checkVersion(parameters(), version);

@@ -3,7 +3,6 @@ package io.omnisql.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.omnisql.admin.UpgradeRequest;
 import io.omnisql.admin.UpgradeStatus;
@@ -11,12 +10,9 @@ import io.omnisql.admin.UpgradeStatus.Phase;
 import io.omnisql.admin.client.AdminClient;
 import io.omnisql.admin.client.AdminException;
 import io.omnisql.admin.client.UrlTransport;
-import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestNode;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -24,22 +20,12 @@ import java.util.regex.Pattern;
 
 /** Uses the admin API for an upgrade from PostgreSQL 17 to 18 at one node. */
 record UpgradeClient(TestNode node) {
-    private static final String VARIABLE = "OMNISQL_TEST_POSTGRES_NEXT_PROGRAMS";
-
     /** One step of a follower can include several restarts of the source. */
     static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     /** The folder of PostgreSQL 18. Skips the test unless both versions are complete. */
     static String nextPrograms() {
-        PostgresPrograms.assumeAvailable();
-        String folder = System.getenv().getOrDefault(VARIABLE, "");
-        if (PostgresPrograms.VERSION != PostgresVersion.V17 || !Files.exists(Path.of(folder, "pg_upgrade"))) {
-            String reason = "SKIPPED: run on PostgreSQL 17, and set " + VARIABLE
-                    + " to the bin folder of a complete PostgreSQL 18";
-            System.err.println(reason);
-            abort(reason);
-        }
-        return folder;
+        return PostgresPrograms.next();
     }
 
     AdminClient admin() {

@@ -55,11 +55,11 @@ class ComponentSettingsTest {
     @ParameterizedTest
     @CsvSource({
         "omnisql.postgres.mode, embedded, the embedded binaries have version 17",
-        "omnisql.sql.router-secret-file, /secret, a sharded database needs PostgreSQL 17"
+        "omnisql.sql.router-secret-file, /secret, a sharded database needs PostgreSQL 17 or 18"
     })
     void refusesWhatANewerVersionLacks(String key, String value, String cause) {
         assertThatThrownBy(
-                        () -> ComponentSettings.of(TestConfig.of(Map.of("omnisql.postgres.version", "18", key, value))))
+                        () -> ComponentSettings.of(TestConfig.of(Map.of("omnisql.postgres.version", "19", key, value))))
                 .hasMessageContaining(cause);
     }
 }

@@ -3,6 +3,7 @@ package io.omnisql.operator.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.ValidationRule;
+import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.operator.api.OmniSqlClusterSpec.Consensus;
 import io.omnisql.operator.api.OmniSqlClusterSpec.Images;
 import io.omnisql.operator.api.OmniSqlClusterSpec.Logging;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
         value = PostgreSql.ONE_IMAGE,
         message = "set either postgresql.version or images.postgres, unless the version is a major one")
 @ValidationRule(
-        value = "!has(self.postgresql.version) || self.postgresql.version.startsWith('17')",
-        message = "a sharded database needs PostgreSQL 17")
+        value = "!has(self.postgresql.version) || self.postgresql.version.matches('^(17|18)')",
+        message = PostgresVersion.SHARDING_NEEDS)
 @ValidationRule(
         value =
                 "!('max_prepared_transactions' in self.postgresql.parameters) || self.postgresql.parameters['max_prepared_transactions'] != '0'",

@@ -37,7 +37,7 @@ class ShardingRulesTest {
             db    | groups: 65, template: {SIZE}                                              | less than or equal to 64
             db    | template: {SIZE, replicas: 2}                                             | replicas must be odd
             db    | template: {SIZE, postgresql: {parameters: {max_prepared_transactions: '0'}}} | must not be 0
-            db    | template: {SIZE, postgresql: {version: '18'}}                             | needs PostgreSQL 17
+            db    | template: {SIZE, postgresql: {version: '19'}}                             | needs PostgreSQL 17 or 18
             db    | template: {SIZE, postgresql: {parameters: {timezone: UTC}}}               | routers would not know
             db    | template: {SIZE, postgresql: {parameters: {shared_buffers: 1GB}}}         | at most half
             db    | template: {SIZE, monitoring: {queries: [{name: a, sql: SELECT 1}]}}       | queries is not available

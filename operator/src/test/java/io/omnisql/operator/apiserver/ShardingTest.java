@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -144,6 +145,40 @@ class ShardingTest {
         router.signWith(routerSecret());
         awaitRuns();
         assertThat(GroupCluster.stageOf(group(2).require())).isEqualTo(GroupStage.Leaving);
+    }
+
+    @Test
+    void newMajorVersionReachesAllGroupsAndOnlyNewRouters() {
+        start();
+        String oldSettings = settings();
+        for (int number : List.of(1, 2)) {
+            MergePatch.apply(
+                    group(number).subresource("status"),
+                    "{\"status\": {\"postgresql\": {\"version\": 17, \"oldestVersion\": 17}}}");
+        }
+
+        MergePatch.apply(database(), "{\"spec\": {\"template\": {\"postgresql\": {\"version\": \"18\"}}}}");
+
+        eventually(() -> {
+            assertThat(List.of(group(1).require(), group(2).require()))
+                    .extracting("spec.postgresql.version")
+                    .containsOnly("18");
+            assertThat(database().require().getStatus().holds(Condition.READY)).isFalse();
+        });
+        var routers = client.apps()
+                .deployments()
+                .inNamespace(names.namespace())
+                .withName(names.routers())
+                .require()
+                .getSpec();
+        var pod = routers.getTemplate().getSpec();
+        assertThat(pod.getInitContainers().getFirst().getImage()).isEqualTo("omnisql/postgres:test-pg18");
+        assertThat(pod.getContainers().getFirst().getEnv())
+                .contains(new EnvVar("OMNISQL_ROUTER_POSTGRES_VERSION", "18", null));
+        assertThat(routers.getStrategy().getRollingUpdate().getMaxUnavailable().getIntVal())
+                .as("the old routers stay while the new one waits for the groups")
+                .isZero();
+        assertThat(settings()).isEqualTo(oldSettings);
     }
 
     @Test

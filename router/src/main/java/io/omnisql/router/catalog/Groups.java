@@ -1,6 +1,7 @@
 package io.omnisql.router.catalog;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
@@ -21,6 +22,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens sessions in the groups. Thread-safe. */
 public final class Groups {
-    /** The version of the tables and functions in the groups. */
-    public static final int FORMAT = 1;
-
     private static final Logger LOG = Logger.getLogger(Groups.class);
     private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
     private static final Duration LOGIN_MAX = Duration.ofSeconds(20);
@@ -65,15 +64,40 @@ public final class Groups {
 
     private final SecretProof proof;
     private final @Nullable Tls tls;
+    private final @Nullable PostgresVersion version;
     private final Map<Integer, Group> groups = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable String> database = new AtomicReference<>();
     private volatile Map<Integer, List<InetSocketAddress>> addresses;
 
     /** Without {@code tls} the connections are unencrypted. */
     public Groups(Map<Integer, List<InetSocketAddress>> addresses, RouterSecret secret, @Nullable Tls tls) {
+        this(addresses, new SecretProof(secret), tls, null);
+    }
+
+    private Groups(
+            Map<Integer, List<InetSocketAddress>> addresses,
+            SecretProof proof,
+            @Nullable Tls tls,
+            @Nullable PostgresVersion version) {
         this.addresses = addresses;
-        this.proof = new SecretProof(secret);
+        this.proof = proof;
         this.tls = tls;
+        this.version = version;
+    }
+
+    /** The same groups with sessions of their own. One with another version of PostgreSQL is not available; null admits all. */
+    public Groups requiring(@Nullable PostgresVersion required) {
+        return new Groups(addresses, proof, tls, required);
+    }
+
+    /** The format of a group on this session's server. Routers that know only PostgreSQL 17 do not check the version, but refuse format 2. */
+    public static int formatOf(Backend session) {
+        return session.majorVersion() == PostgresVersion.V17.major() ? 1 : 2;
+    }
+
+    /** Closes the sessions of {@link #ask}, which no thread may be using. */
+    public void closeSessions() {
+        groups.values().forEach(group -> Optional.ofNullable(group.shared).ifPresent(Backend::close));
     }
 
     /** Uses these addresses of nodes from now on. */
@@ -254,10 +278,15 @@ public final class Groups {
     /** With a wrong address, a transaction's outcome would be looked up in the wrong group. */
     private void prepare(Backend session, int number, Duration silence) throws IOException {
         try {
+            if (version != null && session.majorVersion() != version.major()) {
+                throw new IOException(
+                        "it runs PostgreSQL %d, and this router %s. Complete the upgrade, or correct omnisql.router.postgres.version"
+                                .formatted(session.majorVersion(), version));
+            }
             if (number != 0) {
                 Row identity = session.execute(IDENTITY).getFirst();
                 database.compareAndSet(null, identity.text(1));
-                if (identity.number(0) != FORMAT) {
+                if (identity.number(0) != formatOf(session)) {
                     throw new IOException("it has format " + identity.number(0) + ", which this router does not know");
                 }
                 if (!identity.text(1).equals(database.get()) || identity.number(2) != number) {

@@ -86,7 +86,7 @@ public final class Membership {
         Revision.install(system);
         system.query(
                 "INSERT INTO omnisql.identity VALUES ($1, $2, $3, $4, 0, 1)",
-                Integer.toString(Groups.FORMAT),
+                Integer.toString(Groups.formatOf(system)),
                 database,
                 Integer.toString(number),
                 Integer.toString(block));

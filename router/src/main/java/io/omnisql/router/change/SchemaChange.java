@@ -88,6 +88,7 @@ public final class SchemaChange implements AutoCloseable {
         HistoryEntry entry = steps.isEmpty() ? null : entry();
         if (entry != null) {
             rehearse(entry).checkTriggersSince(engine.code());
+            NotNullNames.check(steps, catalog.groups(), engine);
         }
         boolean isComplete = change.commit(layout, entry, writers);
         try {

@@ -6,6 +6,7 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.sql.PgDump;
+import io.omnisql.router.catalog.Json;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.catalog.Site;
@@ -26,6 +27,7 @@ import io.omnisql.router.transaction.Transaction;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.CopyOut;
+import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -51,6 +53,19 @@ final class Dump implements AutoCloseable {
     private static final Pattern TABLE =
             Pattern.compile("COPY " + RELATION + " (?:\\((.*)\\))? TO stdout;", Pattern.DOTALL);
     private static final Pattern SEQUENCE = Pattern.compile("SELECT last_value, is_called FROM " + RELATION);
+    private static final String SEQUENCE_DATA = "pg_get_sequence_data(seqrelid)";
+
+    /** Without those that the role cannot read, or whose ids in sharded tables it cannot. pg_dump fails if it needs one of them. */
+    private static final String SEQUENCE_STATES = """
+            SELECT seqrelid::regclass, last_value, is_called, seqrelid IN (SELECT sequence FROM omnisql.divided_sequence)
+            FROM pg_sequence JOIN pg_class ON oid = seqrelid, pg_get_sequence_data(seqrelid)
+            WHERE last_value IS NOT NULL AND has_schema_privilege(relnamespace, 'USAGE') AND NOT EXISTS (
+              SELECT FROM omnisql.divided_column JOIN pg_inherits ON inhparent = relation
+              WHERE sequence = seqrelid AND NOT has_column_privilege(inhrelid, attname, 'SELECT'))""";
+
+    /** The router's copy of the schema has neither the groups' snapshots nor their statistics. */
+    private static final Pattern NOT_IN_COPY = Pattern.compile("pg_export_snapshot\\(|FROM pg_catalog\\.pg_stats ");
+
     private static final String IS_POPULATED = "c.relispopulated,";
     private static final byte[] ANNOUNCEMENT = PgDump.ANNOUNCEMENT.getBytes(StandardCharsets.UTF_8);
 
@@ -109,11 +124,11 @@ final class Dump implements AutoCloseable {
             copy(request, table.group(1), table.group(2));
         } else if (sequence.matches()) {
             readSequence(request, sequence.group(1));
-        } else if (readsCatalogs(request) && !sql.contains("pg_export_snapshot(")) {
+        } else if (readsCatalogs(request) && !NOT_IN_COPY.matcher(sql).find()) {
             if (sql.contains("FROM pg_largeobject_metadata")) {
                 checkNoLargeObjects();
             }
-            runInCatalogs(withPopulatedViews(sql)
+            runInCatalogs(withSequenceStates(withPopulatedViews(sql))
                     .replaceFirst("datname = current_database\\(\\)$", "datname = " + Sql.literal(Names.DATABASE)));
         } else {
             throw unsupported();
@@ -170,12 +185,41 @@ final class Dump implements AutoCloseable {
         }
     }
 
-    /** The restored sequence must continue after the blocks of all groups. Finding them needs views, which pg_dump has forbidden. */
-    private void readSequence(Request request, String sequence) throws IOException {
-        List<Backend> all = joinAll(SessionParameters.with(forGroups(), PgDump.RESTRICTION, "")).stream()
+    /** From PostgreSQL 18 on, pg_dump reads the states of all sequences together with their definitions. */
+    private String withSequenceStates(String sql) throws IOException {
+        if (!sql.contains(SEQUENCE_DATA)) {
+            return sql;
+        }
+        List<Backend> all = joinAllForSequences();
+        Map<String, Map<String, Object>> states = new HashMap<>();
+        for (Row state : all.getFirst().execute(SEQUENCE_STATES)) {
+            OptionalLong highest = state.flag(3)
+                    ? new SequenceBlocks(all).highestBeyondFirstGroup(state.text(0))
+                    : OptionalLong.empty();
+            states.put(
+                    state.text(0),
+                    Map.of(
+                            "last_value",
+                            highest.orElse(state.number(1)),
+                            "is_called",
+                            highest.isPresent() || state.flag(2)));
+        }
+        return sql.replace(
+                SEQUENCE_DATA,
+                "jsonb_to_record(%s::jsonb -> seqrelid::regclass::text) AS (last_value bigint, is_called boolean)"
+                        .formatted(Sql.literal(Json.write(states))));
+    }
+
+    /** Finding the blocks of a sequence needs views, which pg_dump has forbidden. */
+    private List<Backend> joinAllForSequences() throws IOException {
+        return joinAll(SessionParameters.with(forGroups(), PgDump.RESTRICTION, "")).stream()
                 .map(Target::backend)
                 .toList();
-        OptionalLong highest = new SequenceBlocks(all).highestBeyondFirstGroup(sequence);
+    }
+
+    /** The restored sequence must continue after the blocks of all groups. */
+    private void readSequence(Request request, String sequence) throws IOException {
+        OptionalLong highest = new SequenceBlocks(joinAllForSequences()).highestBeyondFirstGroup(sequence);
         if (highest.isPresent()) {
             runInCatalogs("SELECT " + highest.getAsLong() + " AS last_value, true AS is_called");
         } else {
@@ -247,7 +291,7 @@ final class Dump implements AutoCloseable {
     private static SqlFailure unsupported() {
         return Sql.unsupported(
                 "a router does not support this statement of pg_dump",
-                "Leave out --jobs, --inserts and --serializable-deferrable.");
+                "Leave out --jobs, --inserts, --statistics and --serializable-deferrable.");
     }
 
     private static SqlFailure changed() {

@@ -1,5 +1,6 @@
 package io.omnisql.router.pushdown;
 
+import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.statement.Tokens;
 import io.omnisql.router.wire.Backend;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * An INSERT with a conflict target. postgres_fdw knows only {@code ON CONFLICT DO NOTHING}, so the router's PostgreSQL gets that, and the
@@ -21,7 +23,7 @@ public final class Upsert {
     private static final String CONSTRAINT = """
             SELECT (SELECT pg_catalog.string_agg(pg_catalog.quote_ident(attname), ', ')
                     FROM pg_catalog.pg_constraint JOIN pg_catalog.pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
-                    WHERE conrelid = original AND conname = $2 AND contype IN ('p', 'u'))
+                    WHERE conrelid = original AND conname = $2 AND contype IN ('p', 'u') AND conexclop IS NULL)
             FROM omnisql.replaced WHERE successor = pg_catalog.to_regclass($1)""";
 
     private final Tokens statement;
@@ -65,6 +67,11 @@ public final class Upsert {
                     "ON CONFLICT across groups needs a table with a unique index, and cannot use subqueries or user-defined functions",
                     "Send one statement for each shard key.");
         }
+        if (engine.majorVersion() != PostgresVersion.V17.major() && mayReturnOldRows()) {
+            throw Sql.unsupported(
+                    "ON CONFLICT across groups cannot return the old values of rows",
+                    "Send one statement for each shard key.");
+        }
         return namesConstraint
                 ? new Upsert(
                         Tokens.of(statement
@@ -76,6 +83,12 @@ public final class Upsert {
                                 .toString()),
                         start)
                 : this;
+    }
+
+    /** The router's PostgreSQL takes each row for a new one. {@code RETURNING WITH (OLD AS …)} has the word too. */
+    private boolean mayReturnOldRows() {
+        return IntStream.range(end, statement.size())
+                .anyMatch(at -> statement.name(at).equals("old") || statement.has(at, "&"));
     }
 
     /** The whole statement. */

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Backend implements ServerConnection, Closeable {
     private static final Logger LOG = Logger.getLogger(Backend.class);
     private static final Buffer STANDBY = BackendMessage.parameterStatus("in_hot_standby", "on");
+    private static final String VERSION = "server_version";
 
     /** Opens connections to one server. */
     public interface Dialer {
@@ -78,6 +79,19 @@ public final class Backend implements ServerConnection, Closeable {
             }
         }
         return false;
+    }
+
+    /** The major version of PostgreSQL that the server has reported at the login; 0 for none. */
+    public int majorVersion() {
+        Frames reports = Frames.of(greeting.parameters());
+        while (reports.next()) {
+            Buffer report = reports.bytes();
+            if (Messages.text(report, Frames.HEADER_BYTES).equals(VERSION)) {
+                String version = Messages.text(report, Frames.HEADER_BYTES + VERSION.length() + 1);
+                return Integer.parseInt(version.replaceFirst("\\D.*", ""));
+            }
+        }
+        return 0;
     }
 
     /** The connection, for the message that {@link #next} has announced, unless that is a notice or an error. */

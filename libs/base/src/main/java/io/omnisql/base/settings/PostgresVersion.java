@@ -16,8 +16,8 @@ public enum PostgresVersion {
     /** The version of a cluster that names none, and of the embedded binaries. Existing clusters rely on it, so it never changes. */
     public static final PostgresVersion DEFAULT = V17;
 
-    /** The only version of a sharded database. */
-    public static final PostgresVersion OF_ROUTERS = V17;
+    /** The objection to a version that {@link #supportsSharding} denies. */
+    public static final String SHARDING_NEEDS = "a sharded database needs PostgreSQL 17 or 18";
 
     private final int major;
 
@@ -43,6 +43,11 @@ public enum PostgresVersion {
     /** The number, such as 18. */
     public int major() {
         return major;
+    }
+
+    /** Whether routers and their groups can run it. */
+    public boolean supportsSharding() {
+        return this != V19;
     }
 
     @Override

@@ -25,7 +25,9 @@ public record Schemas(PostgresServer server, Duration statementMax) {
 
     /** Why the upgrade must be refused. Changes nothing. */
     public List<String> obstacles() throws IOException {
-        return findings(ClientCode::obstacles);
+        List<String> all = new ArrayList<>(findings(ShardedGroup::obstacles));
+        all.addAll(findings(ClientCode::obstacles));
+        return all;
     }
 
     /** The indexes that the upgrade will rebuild, and the columns that it cannot compute again. Changes nothing. */
@@ -52,6 +54,7 @@ public record Schemas(PostgresServer server, Duration statementMax) {
             throw new IOException(obstacles.getFirst());
         }
         return inAll(database -> {
+            ShardedGroup.prepare(database);
             ClientCode.block(database);
             return ExtensionOwner.all(database);
         });
@@ -85,6 +88,7 @@ public record Schemas(PostgresServer server, Duration statementMax) {
         }
         warnings.addAll(findings(database -> {
             ClientCode.unblock(database);
+            ShardedGroup.complete(database);
             TextIndexes.rebuild(database);
             return TextIndexes.warnings(database);
         }));

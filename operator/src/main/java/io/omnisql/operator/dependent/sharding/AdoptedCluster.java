@@ -27,10 +27,17 @@ public final class AdoptedCluster {
 
     private AdoptedCluster() {}
 
-    /** Why a cluster, or null for a missing one, cannot be group 1. It is checked only until its nodes admit the routers. */
+    /**
+     * Why a cluster, or null for a missing one, cannot be group 1. Once its nodes admit the routers, only its version is checked:
+     * an upgrade of the other groups alone would stop the database.
+     */
     public static Optional<String> obstacle(@Nullable OmniSqlCluster cluster, OmniSqlShardedDatabase database) {
         if (cluster == null) {
             return Optional.of("does not exist");
+        }
+        PostgresVersion version = database.getSpec().template().postgresql().majorVersion();
+        if (cluster.getSpec().postgresql().majorVersion() != version) {
+            return Optional.of("needs the same postgresql.version as the template, which has " + version);
         }
         String name = database.getMetadata().getName();
         String present = cluster.getMetadata().getLabels().get(ShardedNames.DATABASE);
@@ -48,9 +55,6 @@ public final class AdoptedCluster {
 
     private static Optional<String> mismatch(OmniSqlClusterSpec cluster, GroupTemplate template) {
         var own = cluster.postgresql();
-        if (own.majorVersion() != PostgresVersion.OF_ROUTERS) {
-            return Optional.of("needs PostgreSQL " + PostgresVersion.OF_ROUTERS);
-        }
         if (cluster.tls().mode() != TlsSpec.Mode.Operator || cluster.tls().asksClients()) {
             return Optional.of("needs tls.mode Operator and tls.clientAuth None");
         }
@@ -108,7 +112,9 @@ public final class AdoptedCluster {
             return Optional.of("is not Ready");
         }
         return Optional.ofNullable(status.postgresql())
-                .filter(data -> data.version() != PostgresVersion.OF_ROUTERS.major() || data.upgrade() != null)
+                .filter(data -> data.version()
+                                != cluster.getSpec().postgresql().majorVersion().major()
+                        || data.upgrade() != null)
                 .map(_ -> "has begun an upgrade of PostgreSQL");
     }
 

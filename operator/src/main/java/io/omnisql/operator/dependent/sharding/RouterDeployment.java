@@ -4,10 +4,12 @@ import static io.omnisql.operator.dependent.node.PostgresContainer.mount;
 import static io.omnisql.operator.dependent.node.PostgresContainer.readOnly;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
+import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.operator.dependent.desired.DesiredRouters;
 import io.omnisql.operator.dependent.desired.Metadata;
 import io.omnisql.operator.dependent.desired.Names;
@@ -20,6 +22,7 @@ import io.omnisql.operator.dependent.node.PostgresContainer;
 import io.omnisql.operator.dependent.node.RouterSecretMount;
 import io.omnisql.operator.dependent.secret.CertificateSecret;
 import io.omnisql.operator.dependent.secret.RouterSecret;
+import java.util.List;
 
 /** The Deployment of the routers. Each has a PostgreSQL in a sidecar, as a node has, but its files end with the pod. */
 final class RouterDeployment {
@@ -91,6 +94,14 @@ final class RouterDeployment {
                 .build();
     }
 
+    /** It is not in the ConfigMap, because the pods of the old version go on serving, and may restart, until the groups are upgraded. */
+    private static List<EnvVar> version(DesiredRouters desired) {
+        PostgresVersion version = desired.template().postgresql().majorVersion();
+        return version == PostgresVersion.DEFAULT
+                ? List.of()
+                : List.of(NodeContainer.env("OMNISQL_ROUTER_POSTGRES_VERSION", version.toString()));
+    }
+
     private static Container router(DesiredRouters desired) {
         var images = desired.template().images();
         return NodeContainer.probed(false)
@@ -98,6 +109,7 @@ final class RouterDeployment {
                 .withImage(desired.images().nodeFor(images))
                 .withImagePullPolicy(images.pullPolicy().name())
                 .withCommand("/usr/local/bin/omnisql-router", RouterConfigMap.FOLDER + "/" + RouterConfigMap.FILE)
+                .withEnv(version(desired))
                 .withPorts(NodeContainer.port("sql", Ports.SQL), NodeContainer.port("admin", Ports.ADMIN))
                 .withNewLifecycle()
                 .withNewPreStop()

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.api.PostgresStatus;
 import io.omnisql.operator.api.SampleCluster;
+import io.omnisql.operator.dependent.desired.ShardedNames;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +49,23 @@ class AdoptedClusterTest {
         cluster.setStatus(cluster.getStatus().withPostgresql(new PostgresStatus(18, 18, null)));
 
         assertThat(obstacle(cluster, "", "")).contains("upgrade");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            18   | 18 | false | ''
+            18.6 | 18 | true  | ''
+            17   | 18 | false | needs the same postgresql.version as the template, which has 18
+            17   | 18 | true  | needs the same postgresql.version as the template, which has 18
+            18   | 17 | true  | needs the same postgresql.version as the template, which has 17
+            """)
+    void clusterNeedsTheMajorVersionOfTheTemplateAtAllTimes(
+            String own, String template, boolean isGroup, String cause) {
+        String field = "postgresql: {version: '%s'}";
+        var cluster = cluster(field.formatted(own));
+        cluster.getMetadata().setLabels(isGroup ? Map.of(ShardedNames.DATABASE, "db") : Map.of());
+
+        assertThat(obstacle(cluster, field.formatted(template), "")).isEqualTo(cause);
     }
 
     private static OmniSqlCluster cluster(String field) {

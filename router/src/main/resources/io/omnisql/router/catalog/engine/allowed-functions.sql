@@ -17,7 +17,7 @@ WHERE pronamespace = 'pg_catalog'::regnamespace AND oid < 16384 AND prokind = 'f
     '(array_|row_)?to_jsonb?|jsonb?_(build|populate|to|path)_.*|xml_is_well_formed|(query|cursor)_to_xml',
     '(plain|phrase|websearch_)?to_tsquery|to_tsvector|ts_(headline|debug|parse|rewrite|stat|token_type)|get_current_ts_config',
     -- Random values
-    'random(_normal)?|array_(sample|shuffle)|gen_random_uuid',
+    'random(_normal)?|array_(sample|shuffle)|gen_random_uuid|uuidv[47]',
     -- The schema, the roles and the settings, of which the router has a copy
     'enum_(first|last|range)|pg_(typeof|basetype|collation_for|trigger_depth)|format_type|to_reg.*|version',
     'current_(user|schemas?|setting)|session_user|getpgusername|pg_has_role|set_config',

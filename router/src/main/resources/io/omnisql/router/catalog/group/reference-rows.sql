@@ -116,7 +116,10 @@ BEGIN
         IF table_name::regclass NOT IN (SELECT relation FROM omnisql.reference_table) THEN
             RAISE serialization_failure USING MESSAGE = format('table %s was shared during the transaction', table_name), HINT = 'Repeat the transaction.';
         END IF;
-        EXECUTE format('CREATE VIEW %s AS SELECT * FROM %s WHERE omnisql.require_copy_permit() AND omnisql.may_plan_copy()', name, table_name::regclass);
+        -- A virtual column is NULL in the rows of a trigger, so it must be in all images.
+        EXECUTE format('CREATE VIEW %s AS SELECT %s FROM %s WHERE omnisql.require_copy_permit() AND omnisql.may_plan_copy()', name, (
+            SELECT string_agg(CASE attgenerated WHEN 'v' THEN 'NULL AS ' ELSE '' END || quote_ident(attname), ', ' ORDER BY attnum)
+            FROM pg_attribute WHERE attrelid = table_name::regclass AND attnum > 0 AND NOT attisdropped), table_name::regclass);
         EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO PUBLIC', name);
         UPDATE omnisql.permit SET views = views || name;
     END IF;
@@ -135,7 +138,8 @@ BEGIN
            FILTER (WHERE attname IS NOT NULL) INTO condition
     FROM pg_index, unnest(indkey::smallint[], indclass::oid[]) AS keys (number, class) JOIN pg_opclass o ON o.oid = class
     LEFT JOIN pg_attribute ON (attrelid, attnum) = (relation, number) AND attnotnull
-    WHERE indrelid = relation AND indisunique AND indpred IS NULL
+        AND NOT EXISTS (SELECT FROM pg_constraint WHERE (conrelid, contype, conkey[1]) = (relation, 'n', number) AND NOT convalidated)
+    WHERE indrelid = relation AND indisunique AND NOT indisexclusion AND indpred IS NULL
     GROUP BY indexrelid, indisprimary HAVING count(attname) = count(*) ORDER BY indisprimary DESC, indexrelid LIMIT 1;
     condition := concat(condition, '($3 OR pg_catalog.texteq(omnisql.image(t.*), $1))');
     SELECT format('INSERT INTO %1$s AS t (%2$s) OVERRIDING SYSTEM VALUE SELECT %3$s FROM omnisql.own_change c, pg_catalog.unnest(ARRAY[c.new_row::%1$s]) n'

@@ -74,6 +74,15 @@ BEGIN
                 SELECT attname::text FROM pg_attribute WHERE attrelid = conrelid AND attnum = ANY (conkey) ORDER BY array_position(conkey, attnum)));
 END $$;
 
+-- Gives the suspended triggers their earlier state, apart from these.
+CREATE OR REPLACE FUNCTION omnisql.resume_triggers(kept oid[]) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM omnisql.run_all(ARRAY(
+        SELECT format('ALTER TABLE %s ENABLE %s TRIGGER %I', tgrelid::regclass, CASE state WHEN 'A' THEN 'ALWAYS' END, tgname)
+        FROM omnisql.suspended_trigger JOIN pg_trigger ON oid = trigger WHERE tgenabled = 'R' AND oid <> ALL (kept)));
+    DELETE FROM omnisql.suspended_trigger WHERE NOT EXISTS (SELECT FROM pg_trigger WHERE oid = trigger AND tgenabled = 'R');
+END $$;
+
 -- In a copy only the foreign keys of other kinds of tables act. All other triggers have fired in group 1, and their changes arrive from there.
 CREATE OR REPLACE FUNCTION omnisql.suspend_triggers() RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -81,10 +90,7 @@ DECLARE
         SELECT t.oid FROM omnisql.reference_table JOIN pg_trigger t ON tgrelid = relation LEFT JOIN pg_constraint c ON c.oid = tgconstraint
         WHERE tgfoid <> 'omnisql.check_permit'::regproc AND coalesce(conrelid, tgrelid) IN (TABLE omnisql.reference_tables));
 BEGIN
-    PERFORM omnisql.run_all(ARRAY(
-        SELECT format('ALTER TABLE %s ENABLE %s TRIGGER %I', tgrelid::regclass, CASE state WHEN 'A' THEN 'ALWAYS' END, tgname)
-        FROM omnisql.suspended_trigger JOIN pg_trigger ON oid = trigger WHERE tgenabled = 'R' AND oid <> ALL (suspended)));
-    DELETE FROM omnisql.suspended_trigger WHERE NOT EXISTS (SELECT FROM pg_trigger WHERE oid = trigger AND tgenabled = 'R');
+    PERFORM omnisql.resume_triggers(suspended);
     INSERT INTO omnisql.suspended_trigger SELECT oid, tgenabled FROM pg_trigger WHERE oid = ANY (suspended) AND tgenabled IN ('O', 'A');
     PERFORM omnisql.run_all(ARRAY(
         SELECT format('ALTER TABLE %s ENABLE REPLICA TRIGGER %I', tgrelid::regclass, tgname)
