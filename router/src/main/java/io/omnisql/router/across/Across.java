@@ -284,7 +284,6 @@ public final class Across implements AutoCloseable {
             throws IOException {
         Target engine = targets.engine().orElseThrow();
         Reach reach = blocks.reachOf(request);
-        noteDraws(reach);
         pushdown.takeSnapshot(transaction);
         targets.checkNotCancelled();
         boolean isCommon =
@@ -298,14 +297,18 @@ public final class Across implements AutoCloseable {
                     : StatementSnapshot.none();
         }
         Work work = () -> pushdown.run(reach, isAutocommitQuery(request));
-        during(
-                new Relay.Activity(
-                        transaction,
-                        forGroups,
-                        OwnWrites.ofStatement(request.outline(), reach),
-                        new OwnIds(sequence -> hasIntervals(sequence) && allowsOwnIds(request)),
-                        snapshot),
-                transaction.savepointCount() > cursorDepth ? () -> relay.inSavepoint(engine.backend(), work) : work);
+        var ids = new OwnIds(sequence -> hasIntervals(sequence) && allowsOwnIds(request), targets.lastValues());
+        try {
+            during(
+                    engine,
+                    new Relay.Activity(
+                            transaction, forGroups, OwnWrites.ofStatement(request.outline(), reach), ids, snapshot),
+                    transaction.savepointCount() > cursorDepth
+                            ? () -> relay.inSavepoint(engine.backend(), work)
+                            : work);
+        } finally {
+            noteDraws(reach);
+        }
         if (staysOpen(request)) {
             cursorDepth = Math.min(cursorDepth, transaction.savepointCount());
         }
@@ -321,11 +324,12 @@ public final class Across implements AutoCloseable {
         }
     }
 
-    private void during(Relay.Activity activity, Work work) throws IOException {
+    private void during(Target engine, Relay.Activity activity, Work work) throws IOException {
         try {
             relay.during(activity, work);
+            activity.ids().check(engine.backend());
         } finally {
-            activity.ids().noteDraws(targets.lastValues(), shared.catalog().layout());
+            activity.ids().end(engine.backend(), shared.catalog().layout());
         }
     }
 
@@ -333,7 +337,7 @@ public final class Across implements AutoCloseable {
         return !exhausted.has(sequence, shared.catalog().layout().version());
     }
 
-    /** The condition of a COPY would see the placeholders, and its data cannot be sent again if a group has no values. */
+    /** The condition of a COPY would see the tickets, and its data cannot be sent again if a group has no values. */
     private static boolean allowsOwnIds(Request request) {
         return request.outline().traits().kind() != Kind.COPY_IN
                 && !OwnIds.needsOneOrder(Tokens.of(request.effective().sql()));
@@ -365,11 +369,12 @@ public final class Across implements AutoCloseable {
         try {
             targets.heldCursors().add(name, engine);
             during(
+                    engine,
                     new Relay.Activity(
                             transaction,
                             forGroups(request),
                             OwnWrites.ofCursor(false),
-                            new OwnIds(this::hasIntervals),
+                            new OwnIds(this::hasIntervals, targets.lastValues()),
                             snapshot),
                     () -> store(engine));
             transaction.checkNotRewritten();
@@ -379,11 +384,11 @@ public final class Across implements AutoCloseable {
         }
     }
 
-    /** The router's PostgreSQL draws the values of defaults in the first group, apart from {@link OwnIds}. */
+    /** {@link OwnIds} sees the draws of defaults, but not these. */
     private void noteDraws(Reach reach) {
         if (reach.mayDrawInTriggers()) {
             targets.lastValues().drawsAnywhere(shared.catalog().layout());
-        } else if (reach.mayAdvanceSequence()) {
+        } else if (reach.has(Feature.SET_VALUE)) {
             targets.lastValues().drawsIn(Layout.FIRST_GROUP);
         }
     }
@@ -433,11 +438,12 @@ public final class Across implements AutoCloseable {
                 : settings.forServers();
         try {
             during(
+                    holder,
                     new Relay.Activity(
                             blocks.transaction(),
                             forGroups,
                             OwnWrites.ofCursor(isAfterWrite),
-                            new OwnIds(this::hasIntervals),
+                            new OwnIds(this::hasIntervals, targets.lastValues()),
                             ofCursor),
                     work);
         } catch (Rejected e) {

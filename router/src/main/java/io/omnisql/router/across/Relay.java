@@ -277,7 +277,7 @@ final class Relay {
         busy = backend;
         try {
             if (first == null) {
-                fdw.passTo(backend.channel());
+                activity().ids.passRows(fdw, target);
             } else {
                 backend.send(first);
             }

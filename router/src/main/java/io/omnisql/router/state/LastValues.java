@@ -78,15 +78,34 @@ public final class LastValues {
         Draws concerned = concerning(reach);
         isAsked |= reach.has(Feature.LAST_VALUE);
         if (isAsked && concerned.outdated.contains(group)) {
-            Backend session = target.backend();
-            // Outside a block a follower could run it on its standby.
-            session.execute(
-                    session.status() == 'I' ? "BEGIN READ WRITE; DISCARD SEQUENCES; COMMIT" : "DISCARD SEQUENCES");
-            forEach(draws -> draws.outdated.remove(group));
+            forget(target);
         }
         if (reach.mayAdvanceSequence()) {
             drawsIn(group, reach.drawnSequences());
         }
+    }
+
+    /** A statement across groups is about to draw in this session, for {@link #drewIn}. */
+    public void forgetOutdated(Target target) throws IOException {
+        if (ofAll.outdated.contains(target.group())) {
+            forget(target);
+        }
+    }
+
+    private void forget(Target target) throws IOException {
+        Backend session = target.backend();
+        // Outside a block a follower could run it on its standby.
+        session.execute(session.status() == 'I' ? "BEGIN READ WRITE; DISCARD SEQUENCES; COMMIT" : "DISCARD SEQUENCES");
+        forEach(draws -> draws.outdated.remove(target.group()));
+    }
+
+    /** A statement has drawn in these groups, and one of them has the last value of each of its sequences. */
+    public void drewIn(Set<Integer> groups, int last) {
+        forEach(draws -> {
+            draws.drawn.addAll(groups);
+            draws.drawn.stream().filter(group -> group != last).forEach(draws.outdated::add);
+            draws.latest = last;
+        });
     }
 
     private void drawsIn(int group, Set<String> names) {

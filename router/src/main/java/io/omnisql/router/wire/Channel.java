@@ -254,6 +254,32 @@ public final class Channel implements Closeable {
         }
     }
 
+    /** The body of the current message. Each byte that is read passes on, so the caller must read all, or close the receiver. */
+    InputStream passWhileReading(Channel receiver) throws IOException {
+        byte[] header = header();
+        receiver.write(header, 0, header.length);
+        return new InputStream() {
+            @Override
+            public int read() throws IOException {
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+            }
+
+            @Override
+            public int read(byte[] bytes, int from, int countMax) throws IOException {
+                if (missing == 0) {
+                    return -1;
+                }
+                fill(1);
+                int count = Math.min(countMax, Math.min(missing, input.remaining()));
+                missing -= count;
+                input.get(bytes, from, count);
+                receiver.write(bytes, from, count);
+                return count;
+            }
+        };
+    }
+
     private byte[] header() {
         return ByteBuffer.allocate(Frames.HEADER_BYTES)
                 .put((byte) type)

@@ -70,7 +70,7 @@ BEGIN
       attidentity <> '' AND (seqrelid, attrelid, attnum::int) IN (SELECT objid, refobjid, refobjsubid FROM pg_depend WHERE deptype = 'i')
       OR (d.oid, seqrelid) IN (SELECT objid, refobjid FROM pg_depend WHERE classid = 'pg_attrdef'::regclass)
          AND pg_get_expr(adbin, adrelid) = format('nextval(%L::regclass)', seqrelid::regclass))));
-  -- The groups compute generated columns again, and here a placeholder could make them fail.
+  -- The groups compute generated columns again, and here a ticket could make them fail.
   PERFORM omnisql.run_all(ARRAY(
     SELECT format('ALTER TABLE %s ALTER %I SET EXPRESSION AS (NULL)', name, attname) FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
     WHERE attrelid = sharded.relation AND attgenerated <> '' AND typtype <> 'd'));
@@ -107,8 +107,8 @@ BEGIN
         SELECT FROM pg_attribute JOIN pg_class c ON c.oid = attrelid WHERE atttypid IN (t.oid, typarray) AND relnamespace <> typnamespace))));
   CREATE FOREIGN TABLE omnisql.drawn (sequence text, value bigint) SERVER group_1;
   GRANT SELECT, INSERT ON omnisql.drawn TO PUBLIC;
-  CREATE FOREIGN TABLE omnisql.placeholder (question text) SERVER group_1 OPTIONS (use_remote_estimate 'false');
-  GRANT SELECT, DELETE ON omnisql.placeholder TO PUBLIC;
+  CREATE FOREIGN TABLE omnisql.own_id_question (question text) SERVER group_1 OPTIONS (use_remote_estimate 'false');
+  GRANT SELECT, DELETE ON omnisql.own_id_question TO PUBLIC;
   CREATE FUNCTION omnisql.next_value(sequence text) RETURNS bigint LANGUAGE sql AS 'INSERT INTO omnisql.drawn VALUES ($1) RETURNING value';
 
   INSERT INTO omnisql.dependent

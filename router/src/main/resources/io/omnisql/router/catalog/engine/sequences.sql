@@ -22,36 +22,48 @@ RETURN pg_catalog.pg_get_serial_sequence(coalesce((SELECT original FROM omnisql.
 CREATE FUNCTION omnisql.pg_get_serial_sequence(table_name text, column_name text) RETURNS text STABLE STRICT
 RETURN omnisql.sequence_of(table_name::regclass, column_name);
 
--- The default of a column whose values the row's group can draw. It asks the router once in a statement; see OwnIds.
-CREATE FUNCTION omnisql.own_id(setting text, question text, placeholder bigint, sequence text) RETURNS bigint
+-- The default of a column whose values the row's group can draw: the next ticket, counted from the lowest value of the column's type.
+-- It asks the router once in a statement; see OwnIds. The count is a setting, so it rolls back with the rows of a subtransaction.
+CREATE FUNCTION omnisql.own_id(setting text, question text, lowest bigint, sequence text) RETURNS bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   statement CONSTANT text := extract(epoch FROM statement_timestamp());
+  issued CONSTANT bigint := coalesce(nullif(current_setting('omnisql_shard.tickets', true), ''), '0');
   answer text := current_setting(setting, true);
   accepted int;
 BEGIN
   IF split_part(answer, ' ', 1) IS DISTINCT FROM statement THEN
-    EXECUTE format('DELETE FROM omnisql.placeholder WHERE question = %L', question);
+    EXECUTE format('DELETE FROM omnisql.own_id_question WHERE question = %L', question);
     GET DIAGNOSTICS accepted = ROW_COUNT;
     answer := set_config(setting, statement || ' ' || accepted, true);
   END IF;
-  RETURN CASE split_part(answer, ' ', 2) WHEN '1' THEN placeholder ELSE omnisql.next_value(sequence) END;
+  IF split_part(answer, ' ', 2) = '1' THEN
+    RETURN lowest + set_config('omnisql_shard.tickets', (issued + 1)::text, true)::bigint;
+  END IF;
+  RETURN omnisql.next_value(sequence);
+END $$;
+
+-- The number of tickets since the last call.
+CREATE FUNCTION omnisql.take_ticket_count(OUT issued bigint) LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  issued := coalesce(nullif(current_setting('omnisql_shard.tickets', true), ''), '0');
+  PERFORM set_config('omnisql_shard.tickets', '', true);
 END $$;
 
 -- The default that replaces nextval. A key is needed to find the group, and a sequence without blocks has values only in group 1.
--- The placeholder is random, because a statement with defaults can also have ids of its own. A domain would check what is generated from it.
+-- A domain would check what is generated from a ticket.
 CREATE FUNCTION omnisql.drawing_default(sharded omnisql.sharded_table, target pg_attribute, source pg_sequence) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   sequence CONSTANT text := source.seqrelid::regclass;
-  placeholder CONSTANT bigint := -random(1e8::bigint, CASE target.atttypid WHEN 'bigint'::regtype THEN 1e18 - 1 ELSE 2e9 END::bigint);
+  lowest CONSTANT bigint := CASE target.atttypid WHEN 'bigint'::regtype THEN -(2 ^ 63) ELSE -(2 ^ 31) END;
 BEGIN
   IF sharded.id IS NULL OR target.attnum = sharded.key OR target.atttypid NOT IN ('integer'::regtype, 'bigint'::regtype)
      OR source.seqincrement < 0 OR source.seqcycle OR source.seqmax < (CASE source.seqtypid WHEN 'bigint'::regtype THEN 2 ^ 53 ELSE 2 ^ 31 - 1 END)::bigint / 32
      OR EXISTS (SELECT FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = target.attrelid AND attgenerated <> '' AND typtype = 'd') THEN
     RETURN format('omnisql.next_value(%L)', sequence);
   END IF;
-  RETURN format('omnisql.own_id(%L, %L, %s, %L)', format('omnisql_shard.own_id_%s_%s', target.attrelid, target.attnum),
-    concat_ws(' ', sharded.id, placeholder, encode(convert_to(target.attname, 'UTF8'), 'hex'), encode(convert_to(sequence, 'UTF8'), 'hex'),
-              (SELECT encode(convert_to(relname, 'UTF8'), 'hex') FROM pg_class WHERE oid = source.seqrelid)), placeholder, sequence);
+  RETURN format('omnisql.own_id(%L, %L, %L, %L)', format('omnisql_shard.own_id_%s_%s', target.attrelid, target.attnum),
+    concat_ws(' ', sharded.id, lowest, encode(convert_to(target.attname, 'UTF8'), 'hex'), encode(convert_to(sequence, 'UTF8'), 'hex'),
+              (SELECT encode(convert_to(relname, 'UTF8'), 'hex') FROM pg_class WHERE oid = source.seqrelid)), lowest, sequence);
 END $$;
