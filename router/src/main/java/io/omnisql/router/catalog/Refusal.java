@@ -40,7 +40,7 @@ public record Refusal(int owner, long version) {
         return Sql.unsupported(
                 message,
                 "Triggers, foreign keys, functions in DDL, advisory locks, setval, currval, random() after setseed,"
-                        + " sessions with omnisql.shard_key and those whose functions change settings reach only one group."
+                        + " temporary objects, sessions with omnisql.shard_key and those whose functions change settings reach only one group."
                         + " Shard tables that belong together alike, or name the shard key.");
     }
 

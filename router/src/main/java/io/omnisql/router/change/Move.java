@@ -9,12 +9,16 @@ import io.omnisql.router.catalog.Json;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Range;
 import io.omnisql.router.catalog.ShardedTable;
+import io.omnisql.router.code.Feature;
+import io.omnisql.router.code.SchemaCode;
 import io.omnisql.router.commit.Participant;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.RowCopy;
+import io.omnisql.router.wire.Sql;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -72,6 +76,9 @@ final class Move implements AutoCloseable {
         for (int group : next.groups()) {
             sessions.put(group, groups.openAs(group, tables.getFirst().owner()));
         }
+        if (pieces.stream().anyMatch(piece -> piece.group() != old.group())) {
+            checkObjectIds(tables);
+        }
         for (ShardedTable table : tables) {
             prepare(table);
         }
@@ -86,6 +93,23 @@ final class Move implements AutoCloseable {
             });
         }
         return pause;
+    }
+
+    /** In another group, a stored object id would stand for another table or for none. */
+    private void checkObjectIds(List<ShardedTable> tables) throws IOException {
+        Backend source = session(old.group());
+        SchemaCode code = SchemaCode.read(source);
+        for (ShardedTable table : tables) {
+            String columns = source.row("SELECT omnisql.columns($1)", table.qualifiedName())
+                    .text(0);
+            String query = "SELECT " + columns + " FROM " + table.qualifiedName();
+            if (code.reachOf(query.getBytes(StandardCharsets.UTF_8)).has(Feature.GROUP_OBJECT_NUMBER)) {
+                throw Sql.unsupported(
+                        "the range cannot move, because a trigger stores the object ids of its group in "
+                                + table.qualifiedName(),
+                        "Change the type of that column from oid to regclass.");
+            }
+        }
     }
 
     private void prepare(ShardedTable table) throws IOException {

@@ -12,7 +12,7 @@ public enum Feature {
     NO_WAIT,
     /** OVERRIDING USER VALUE. */
     IGNORED_IDENTITY,
-    /** A system catalog, the database's name, the state of a sequence, or the size of a relation. */
+    /** A system catalog, the database's name, or the state of a sequence. */
     CATALOG,
     /** A test of relkind for tables or indexes that leaves partitioned ones out. */
     UNPARTITIONED_KIND,
@@ -60,6 +60,10 @@ public enum Feature {
     CHANNELS,
     /** pg_export_snapshot. */
     SNAPSHOT_EXPORT,
+    /** A function that creates, reads or drops a replication slot. */
+    REPLICATION_SLOT,
+    /** The id of the transaction, or its snapshot. */
+    TRANSACTION_ID,
     /** A change of a setting until the end of the transaction. */
     LOCAL_SETTING,
     /** A change of a setting that may outlast the transaction. */

@@ -111,6 +111,9 @@ public final class Limits {
                     "would export the snapshot of only one group",
                     "Read in one REPEATABLE READ transaction.");
         }
+        if (usage.has(Feature.REPLICATION_SLOT)) {
+            throw refusal(definition, "would use a replication slot of only one group", "Connect to that group.");
+        }
         if (usage.has(Feature.TABLE_LOCK) && code.mayUseShardedTable(usage, Use.READ)) {
             throw refusal(
                     definition,
@@ -198,10 +201,11 @@ public final class Limits {
                 && (reach.needsFirstSequences()
                         || reach.has(Feature.LAST_VALUE)
                         || reach.has(Feature.FIRST_GROUP)
+                        || reach.has(Feature.TRANSACTION_ID)
                         || reach.hasInStatement(Feature.ROW_ADDRESS))) {
             throw refusal(
                     reach.all().getFirst(),
-                    "would use advisory locks, large objects, ctid or the state of a sequence in each group",
+                    "would use advisory locks, large objects, ctid, transaction ids or the state of a sequence in each group",
                     OWN_STATEMENT);
         }
     }
@@ -213,11 +217,13 @@ public final class Limits {
         refuse(called, Feature.ROW_VERSION, "system columns");
         refuse(called, Feature.ONLY, "ONLY");
         refuse(called.subList(1, called.size()), Feature.NO_WAIT, "SKIP LOCKED or NOWAIT");
-        refuse(called, Feature.CATALOG, "catalogs, sizes or the state of a sequence");
+        refuse(called, Feature.CATALOG, "catalogs or the state of a sequence");
         refuse(called, Feature.IGNORED_IDENTITY, "OVERRIDING USER VALUE");
         refuse(called, Feature.NOTIFY, "NOTIFY");
         refuse(called, Feature.TABLE_LOCK, "LOCK");
         refuse(reach.all(), Feature.LAST_VALUE, "currval or lastval");
+        refuse(reach.triggered(), Feature.TRANSACTION_ID, "the id of the transaction");
+        refuse(reach.triggered(), Feature.TEMPORARY, "temporary objects");
         checkObjectIds(called);
         called.forEach(definition -> checkErrorFields(definition, reach.code()));
         checkHandlers(reach.underHandlers());

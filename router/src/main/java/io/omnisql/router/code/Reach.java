@@ -60,6 +60,11 @@ public final class Reach {
         return called().stream().anyMatch(each -> each.usage().usesAny(Reference.Use.READ, names));
     }
 
+    /** Whether any of its texts mentions an object with one of these raw names. */
+    boolean mentionsAny(Set<String> names) {
+        return !names.isEmpty() && all.stream().anyMatch(each -> each.mentionsAny(names));
+    }
+
     /** Whether the statement or its defaults may call a client's function. */
     public boolean callsStoredCode() {
         return called().stream().anyMatch(each -> each.kind() == Definition.Kind.EXPRESSION);

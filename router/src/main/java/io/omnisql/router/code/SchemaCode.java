@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -141,7 +142,7 @@ public final class SchemaCode {
         if (kind == Kind.DEFAULT && row.flag(5) && usage.features().remove(Feature.NEXT_VALUE)) {
             usage.features().add(Feature.SHARDED_DEFAULT);
         }
-        return new Definition(kind, row.text(3), usage, row.flag(5), conditionOf(row));
+        return new Definition(kind, row.text(3), lowerCase(text), usage, row.flag(5), conditionOf(row));
     }
 
     private boolean onlyComputes(Definition definition) {
@@ -165,18 +166,24 @@ public final class SchemaCode {
 
     /** What a statement may do, with uses that its text does not show. */
     Reach reachOf(byte[] statement, Set<Reference> further) {
-        Reach reach = reachOf(UsageScanner.ofStatement(statement, Strings.VALUES, implicitUses), further);
+        Reach reach = reachOf(statement, Strings.VALUES, further);
         if (reach.has(Feature.DYNAMIC) && !reach.has(Feature.COMPUTED_COMMAND)) {
-            reach = reachOf(UsageScanner.ofStatement(statement, Strings.PARTS, implicitUses), further);
+            reach = reachOf(statement, Strings.PARTS, further);
         }
-        return reach.has(Feature.COMPUTED_COMMAND)
-                ? reachOf(UsageScanner.ofStatement(statement, Strings.COMMANDS, implicitUses), further)
-                : reach;
+        return reach.has(Feature.COMPUTED_COMMAND) ? reachOf(statement, Strings.COMMANDS, further) : reach;
     }
 
-    private Reach reachOf(Usage statement, Set<Reference> further) {
-        statement.references().addAll(further);
-        return new Reach(this, new Definition(Kind.STATEMENT, "the statement", statement, false, null));
+    private Reach reachOf(byte[] statement, Strings strings, Set<Reference> further) {
+        Usage usage = UsageScanner.ofStatement(statement, strings, implicitUses);
+        usage.references().addAll(further);
+        boolean namesByStrings =
+                strings != Strings.VALUES || usage.has(Feature.OBJECT_NAME) || usage.has(Feature.CATALOG);
+        String source = namesByStrings ? lowerCase(statement) : "";
+        return new Reach(this, new Definition(Kind.STATEMENT, "the statement", source, usage, false, null));
+    }
+
+    private static String lowerCase(byte[] text) {
+        return new String(text, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
     }
 
     /** Throws 0A000 if a trigger that the earlier schema lacked would get all writes to its table refused. */

@@ -3,6 +3,7 @@ package io.omnisql.router.code;
 import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Lexer;
 import io.omnisql.postgres.sql.Lexer.Token;
+import io.omnisql.postgres.sql.SpecialFunction;
 import io.omnisql.router.code.Reference.Use;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
@@ -493,24 +494,31 @@ final class UsageScanner {
 
     private void call(String function) {
         refer(Use.CALL, function);
-        switch (function) {
-            case "nextval" -> sequence(Feature.NEXT_VALUE, Use.DRAW);
-            case "currval", "lastval" -> sequence(Feature.LAST_VALUE, Use.RECALL);
-            case "setval" -> sequence(Feature.SET_VALUE, Use.DRAW);
-            case "pg_export_snapshot" -> mark(Feature.SNAPSHOT_EXPORT);
-            case "now", "transaction_timestamp" -> time();
-            case "setseed" -> mark(Feature.SEED);
-            case "random", "random_normal" -> mark(Feature.RANDOM);
-            case "pg_notify" -> mark(Feature.NOTIFY);
-            case "pg_listening_channels" -> mark(Feature.CHANNELS);
-            case "pg_relation_size", "pg_total_relation_size", "pg_table_size", "pg_indexes_size", "pg_database_size" ->
-                mark(Feature.CATALOG);
-            case "query_to_xml", "ts_stat" -> mark(Feature.DYNAMIC);
-            default -> {
-                boolean isLock = function.startsWith("pg_advisory_") || function.startsWith("pg_try_advisory_");
-                mark(Feature.FIRST_GROUP, isLock || function.startsWith("lo_"));
-                mark(Feature.SESSION_LOCK, isLock && function.contains("advisory_lock"));
+        SpecialFunction.of(function).ifPresent(this::call);
+    }
+
+    /** Across groups, the router's PostgreSQL refuses all other functions that depend on the server. */
+    private void call(SpecialFunction kind) {
+        switch (kind) {
+            case NEXT_VALUE -> sequence(Feature.NEXT_VALUE, Use.DRAW);
+            case LAST_VALUE -> sequence(Feature.LAST_VALUE, Use.RECALL);
+            case SET_VALUE -> sequence(Feature.SET_VALUE, Use.DRAW);
+            case SNAPSHOT_EXPORT -> mark(Feature.SNAPSHOT_EXPORT);
+            case REPLICATION_SLOT -> mark(Feature.REPLICATION_SLOT);
+            case TRANSACTION_ID -> mark(Feature.TRANSACTION_ID);
+            case TRANSACTION_TIME -> time();
+            case SEED -> mark(Feature.SEED);
+            case RANDOM -> mark(Feature.RANDOM);
+            case HIDDEN_STATE -> setting(Use.SET, SettingName.UNKNOWN);
+            case NOTIFY -> mark(Feature.NOTIFY);
+            case CHANNELS -> mark(Feature.CHANNELS);
+            case DYNAMIC_SQL -> mark(Feature.DYNAMIC);
+            case SESSION_LOCK, TRANSACTION_LOCK, UNLOCK, LARGE_OBJECT -> {
+                mark(Feature.FIRST_GROUP);
+                mark(Feature.SESSION_LOCK, kind == SpecialFunction.SESSION_LOCK);
             }
+            // called.sql tells the first from a client's function of the same name. Each group has its own processes.
+            case SETTING, PROCESS_ID -> {}
         }
     }
 

@@ -13,6 +13,7 @@ import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Limits;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.code.SettingChanges;
+import io.omnisql.router.code.TemporaryCode;
 import io.omnisql.router.state.RangePlans;
 import io.omnisql.router.state.Request;
 import io.omnisql.router.state.SessionParameters;
@@ -202,7 +203,8 @@ final class Direct {
                 && request.portal().isEmpty()
                 && blocks.reachOf(request).onlySetsValues()
                 && settings.tenant(layout) == null
-                && blocks.confinement().isEmpty();
+                && blocks.confinement().isEmpty()
+                && blocks.temporaryCode().groupFor(blocks.reachOf(request)).isEmpty();
     }
 
     /** Null if the statement may run in any group that has its rows. */
@@ -249,7 +251,14 @@ final class Direct {
 
     private Route route(Request request, Layout layout) throws IOException {
         Route pinned = pinnedRoute(request, layout);
+        OptionalInt ofTemporary = blocks.temporaryCode().groupFor(blocks.reachOf(request));
+        if (pinned == null && ofTemporary.isPresent()) {
+            pinned = new Route(ofTemporary.getAsInt(), settings.forServers(), true);
+        }
         if (pinned != null) {
+            if (ofTemporary.orElse(pinned.group) != pinned.group) {
+                throw TemporaryCode.refusal();
+            }
             if (blocks.confinement().orElse(pinned.group) != pinned.group) {
                 throw Sql.unsupported(
                         "code of this session has changed settings, which group " + pinned.group + " would lack",
@@ -355,8 +364,9 @@ final class Direct {
         targets.lastValues().before(reach, target);
         if (request.statement().action() == Action.DEFINITION
                 || reach.has(Feature.DEFINITION)
+                || reach.has(Feature.COMPUTED_COMMAND)
                 || CreateAs.relationOf(request).isPresent()) {
-            blocks.temporaryCode().mayChangeIn(target.backend());
+            blocks.temporaryCode().mayChangeIn(target.group(), target.backend());
         }
     }
 

@@ -261,7 +261,7 @@ public final class Dispatcher implements AutoCloseable {
             long start = client.position();
             Target target = referenceWrites.run(
                     request, () -> SetValue.handles(request) ? setValue.run(request) : direct.run(request));
-            followTimes(request, target, start);
+            followTimesAndIds(request, target, start);
             noteNotifications(request, target);
             if (request.outline().has(0, "declare")) {
                 cursors.opened(
@@ -276,11 +276,16 @@ public final class Dispatcher implements AutoCloseable {
         }
     }
 
-    /** Only the run shows which server's time a statement has used. */
-    private void followTimes(Request request, Target target, long start) throws IOException {
+    /** Only the run shows which server's time or transaction id a statement has used. */
+    private void followTimesAndIds(Request request, Target target, long start) throws IOException {
         Reach reach = blocks.reachOf(request);
         try {
-            blocks.begun().ifPresent(open -> open.storedTimes().follow(reach, target.site()));
+            blocks.begun().ifPresent(open -> {
+                open.storedTimes().follow(reach, target.site());
+                if (reach.has(Feature.TRANSACTION_ID) && target.isInGroup()) {
+                    open.noteUseOfId(target.group());
+                }
+            });
         } catch (SqlFailure e) {
             client.takeBack(start);
             throw e;
@@ -449,6 +454,7 @@ public final class Dispatcher implements AutoCloseable {
         targets.listening().release(request);
         if (request.outline().has(1, "all")) {
             targets.closeOthers();
+            blocks.temporaryCode().clear();
             blocks.codeSettings().discard();
             cursors.clear();
             List.copyOf(statements.keySet()).stream()
@@ -458,6 +464,9 @@ public final class Dispatcher implements AutoCloseable {
         } else {
             if (request.outline().has(1, "plans")) {
                 statements.values().forEach(Prepared::invalidate);
+            }
+            if (request.outline().has(1, "temp") || request.outline().has(1, "temporary")) {
+                blocks.temporaryCode().mayChangeAnywhere();
             }
             runInOpenSessions(request.statement());
         }

@@ -3,6 +3,7 @@ package io.omnisql.router.statement;
 import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Lexer;
 import io.omnisql.postgres.sql.Lexer.Token;
+import io.omnisql.postgres.sql.SpecialFunction;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
@@ -68,25 +69,19 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
                 marks.add(Mark.FROM);
             } else if (previous.equals("from") && (text.startsWith("pg_") || text.equals("information_schema"))) {
                 marks.add(Mark.CATALOG);
-            } else if (token == Token.SYMBOL
-                    && text.equals("(")
-                    && (previous.equals("currval") || previous.equals("lastval"))) {
+            } else if (token == Token.SYMBOL && text.equals("(") && SpecialFunction.LAST_VALUE.has(previous)) {
                 marks.add(Mark.LAST_VALUE);
-            } else if (token == Token.SYMBOL && text.equals("(") && previous.equals("setval")) {
+            } else if (token == Token.SYMBOL && text.equals("(") && SpecialFunction.SET_VALUE.has(previous)) {
                 marks.add(Mark.SET_VALUE);
             }
             previous = text;
         }
         if (traits.has(Trait.ADVISORY_LOCK)
                 || (traits.has(Trait.RELEASES) && traits.kind() == Kind.READ)
-                || traits.routines().stream().anyMatch(Outline::isOfLargeObjects)) {
+                || traits.routines().stream().anyMatch(SpecialFunction.LARGE_OBJECT::has)) {
             marks.add(Mark.FIRST_GROUP);
         }
         return new Outline(traits, words, marks);
-    }
-
-    private static boolean isOfLargeObjects(String function) {
-        return function.startsWith("lo_") || function.equals("loread") || function.equals("lowrite");
     }
 
     /** The token at this position; an empty one after the end. */

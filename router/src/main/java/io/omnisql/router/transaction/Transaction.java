@@ -30,6 +30,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -148,6 +149,7 @@ public final class Transaction {
     private final List<Savepoint> savepoints = new ArrayList<>();
     private final Scans scans;
     private final StoredTimes storedTimes = new StoredTimes();
+    private OptionalInt groupOfId = OptionalInt.empty();
     private Mode mode;
     private Snapshot snapshot = new Snapshot.Pending();
     private @Nullable SchemaChange change;
@@ -493,6 +495,17 @@ public final class Transaction {
     /** Where it has stored the times of its parts. */
     public StoredTimes storedTimes() {
         return storedTimes;
+    }
+
+    /** A statement may have asked this group for the id of its part. Throws 0A000 if the client may know another part's id. */
+    public void noteUseOfId(int group) {
+        if (groupOfId.orElse(group) != group) {
+            throw Sql.unsupported(
+                    "the transaction has another id in each group, and has already used that of group "
+                            + groupOfId.getAsInt(),
+                    "Identify it by a value of your own, such as a UUID in a custom setting.");
+        }
+        groupOfId = OptionalInt.of(group);
     }
 
     /** The number of the client's open savepoints. */

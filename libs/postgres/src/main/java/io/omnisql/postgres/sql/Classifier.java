@@ -21,13 +21,7 @@ public final class Classifier {
     static final String COMMIT_SETTING = "synchronous_commit";
 
     /** The functions that return the id of the transaction, or a snapshot with those of others. */
-    static final Set<String> ID_FUNCTIONS = Set.of(
-            "pg_current_xact_id",
-            "pg_current_xact_id_if_assigned",
-            "pg_current_snapshot",
-            "txid_current",
-            "txid_current_if_assigned",
-            "txid_current_snapshot");
+    static final Set<String> ID_FUNCTIONS = SpecialFunction.TRANSACTION_ID.names();
 
     private static final int STATEMENTS_MAX = 10_000;
     private static final int HEAD_TOKENS = 12;
