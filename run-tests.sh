@@ -27,6 +27,8 @@ WHAT
   cluster      tests with three real nodes
   soak         the fault campaign: clusters with random features under random faults; needs root and a C compiler
   sharding     tests with real routers and groups
+  random-sharding
+               random functions, views, roles and statements through a router; each must give a plain PostgreSQL's answer or 0A000
   upgrade      upgrades from earlier releases, which it builds from the git history: with kills at every step, and rolling under load
   random-sql   random SQL on three real nodes; results and databases must be equal to those of a plain PostgreSQL
   console      the web console in headless Chromium, on a local cluster; needs Node.js 20
@@ -44,12 +46,12 @@ WHAT
 
 OPTIONS
   -Dtest=NAME      run one test class; for classes whose name ends with IT use -Dit.test=NAME
-  -Dseed=N         simulate, soak, random-sql: repeat the run with this seed. fuzz: select other inputs
+  -Dseed=N         simulate, soak, random-*: repeat the run with this seed. fuzz: select other inputs
   -Dseeds=N        simulate: number of runs
   -Dseed.base=HEX  simulate: select other seeds
-  --hours N        simulate, soak, random-sql: try new seeds for N hours (0.5 is half an hour). simulate ends at the first
+  --hours N        simulate, soak, random-*: try new seeds for N hours (0.5 is half an hour). simulate ends at the first
                    failure. fuzz: the time for each parser
-  -Drelease=COMMIT soak: run the nodes of this commit
+  -Drelease=COMMIT soak: run the nodes of this commit. random-sharding: its nodes and router
   -Dregression=FOLDER
                    soak: also run the regression scripts in this folder of PostgreSQL's sources
   --no-lint        all: leave out lint, because it has run already
@@ -70,7 +72,7 @@ what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
   standard | all | fast | lint | java | programs | deployment | simulate | fuzz | soak | cluster | sharding | upgrade | random-sql | e2e | \
-    compatibility | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
+    random-sharding | compatibility | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
   -D* | --no-lint | "") ;;
   *)
     usage >&2
@@ -85,7 +87,7 @@ if [[ $what =~ ^(standard|all|fast)$ ]] && [ "${1:-}" = --no-lint ]; then
 fi
 
 simulation=SimulationTest,ReplicationSimulationTest,UpgradeSimulationTest
-if [[ $what =~ ^(simulate|fuzz|soak|random-sql)$ ]] && [ "${1:-}" = --hours ]; then
+if [[ $what =~ ^(simulate|fuzz|soak|random-sql|random-sharding)$ ]] && [ "${1:-}" = --hours ]; then
   [[ "${2:-}" =~ ^[0-9]+(\.[0-9]+)?$ ]] || { usage >&2 && exit 2; }
   simulation=CampaignTest
   set -- "-Dhours=$2" "${@:3}"
@@ -251,6 +253,7 @@ case "$what" in
   cluster) select_postgresql && maven -pl node -am verify -DskipUnitTests=true "$@" ;;
   soak) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=FaultCampaignIT -Dhours=0 -Dtest.patience=4 "$@" ;;
   sharding) select_postgresql && maven -pl router -am verify -DskipUnitTests=true '-Dit.test=io/omnisql/router/*IT' "$@" ;;
+  random-sharding) select_postgresql && maven -pl router -am verify -DskipUnitTests=true -Dit.test=RandomComparisonIT "$@" ;;
   upgrade) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=MigrationIT,UpgradeIT -Dtest.upgrade=true "$@" ;;
   random-sql) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=RandomSqlIT "$@" ;;
   e2e)
