@@ -7,8 +7,10 @@ import io.omnisql.backup.archive.RestorePoint;
 import io.omnisql.backup.archive.WalArchive;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.archive.WalRange;
+import io.omnisql.base.settings.PostgresVersion;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -83,12 +85,35 @@ final class Planner {
                 return until(point.lsn(), what);
             }
         }
-        // A superuser may have created it with SQL.
-        BaseBackup backup = backups.getLast();
+        // A superuser or a router may have created it with SQL.
+        BaseBackup backup = newestBeforePoint(name);
         WalRange wal = walOf(backup);
         String missing = what + " is neither in the archive's list nor in the WAL after base backup " + backup.id()
-                + gapAfter(wal) + ". If it is older, set " + RestoreSettings.KEY + ".backup to an earlier one";
+                + gapAfter(wal);
         return new RestorePlan(backup, wal.end(), new RestorePlan.AtName(name, missing));
+    }
+
+    /** The oldest backup needs no search, because PostgreSQL looks for the point itself. */
+    private BaseBackup newestBeforePoint(String name) throws IOException {
+        WalPosition searchedFrom = lastKnownPosition();
+        for (BaseBackup backup : backups.subList(1, backups.size()).reversed()) {
+            WalPosition end = catalog.walOf(backup).map(WalRange::end).orElse(backup.startLsn());
+            if (end.compareTo(backup.endLsn()) > 0) {
+                var unread = RestorePlan.until(backup, Collections.min(List.of(end, searchedFrom)));
+                if (new RestorePointSearch(version(), unread, name).mayReachPoint(archive.wal())) {
+                    return backup;
+                }
+                searchedFrom = backup.endLsn();
+            }
+        }
+        return backups.getFirst();
+    }
+
+    private PostgresVersion version() throws IOException {
+        int major = archive.info().postgresVersion();
+        return PostgresVersion.find(Integer.toString(major))
+                .orElseThrow(() -> new IOException(
+                        "the archive " + archive.info().id() + " is of the unknown PostgreSQL " + major));
     }
 
     /** A later commit proves that the WAL reaches a time, but an idle cluster has none. */

@@ -37,6 +37,7 @@ final class Records {
 
     private static final int SHUTDOWN_CHECKPOINT = 0x00;
     private static final int SEGMENT_SWITCH = 0x40;
+    private static final int RESTORE_POINT = 0x70;
     private static final int END_OF_RECOVERY = 0x90;
     private static final int TRUNCATE = 0x20;
     private static final int OPERATION_MASK = 0x70;
@@ -66,8 +67,8 @@ final class Records {
     private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
     private static final int PREPARED_AT_OFFSET = 16;
 
-    /** The time is within so many bytes after the header, however large the record is. */
-    private static final int TIME_BYTES = 64;
+    /** The time, or the name of a restore point, is within so many bytes after the header, however large the record is. */
+    private static final int TIME_BYTES = 96;
 
     private Records() {}
 
@@ -112,8 +113,10 @@ final class Records {
     /** A buffer for as many bytes after this header as this listener needs; null if it needs none. */
     static @Nullable ByteBuffer bodyFor(ByteBuffer header, RecordListener listener) {
         if (listener instanceof TimeListener) {
-            boolean isNeeded =
-                    resourceManager(header) == TRANSACTION || isRestart(header) || updatesInPlaceWithId(header);
+            boolean isNeeded = resourceManager(header) == TRANSACTION
+                    || isRestart(header)
+                    || isOfXlog(header, RESTORE_POINT)
+                    || updatesInPlaceWithId(header);
             return isNeeded ? ByteBuffer.allocate(TIME_BYTES) : null;
         }
         if (listener instanceof RowListener && changesRows(header)) {
@@ -128,6 +131,8 @@ final class Records {
             reportTransaction(start, header, body, listener);
         } else if (isRestart(header)) {
             listener.restarted();
+        } else if (isOfXlog(header, RESTORE_POINT)) {
+            listener.restorePoint(pointName(body));
         } else if (body.getInt(locator(body) + 4) == 0) {
             listener.dropBegan(transaction(header));
         }
@@ -141,6 +146,14 @@ final class Records {
             case PREPARE -> listener.prepared(time(start, body, PREPARED_AT_OFFSET));
             default -> {} // Assignments and invalidations have no time.
         }
+    }
+
+    /** The name follows a time, and ends with a zero. */
+    private static String pointName(ByteBuffer body) {
+        String padded = StandardCharsets.UTF_8
+                .decode(mainData(body).position(Long.BYTES))
+                .toString();
+        return padded.split("\0", 2)[0];
     }
 
     private static Instant time(long start, ByteBuffer body, int offset) throws InvalidWal {

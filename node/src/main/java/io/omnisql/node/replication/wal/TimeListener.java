@@ -3,7 +3,7 @@ package io.omnisql.node.replication.wal;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 
-/** Receives what a restore to a time needs, instead of the records that a {@link RecordListener} gets. Times are by the primary's clock. */
+/** Receives what a restore to a time or to a name needs, instead of the records that a {@link RecordListener} gets. Times are by the primary's clock. */
 public interface TimeListener extends RecordListener {
     /** A transaction has committed or was rolled back, also a prepared one, whose id is 0 here. */
     void ended(int transaction, Instant time);
@@ -16,6 +16,9 @@ public interface TimeListener extends RecordListener {
 
     /** The primary was shut down or replaced, which ends all running transactions without a record. */
     void restarted();
+
+    /** {@code pg_create_restore_point} was called with this name. */
+    default void restorePoint(String name) {}
 
     @Override
     default void committed(int transaction) {}
