@@ -1,6 +1,8 @@
 package io.omnisql.router;
 
 import io.omnisql.postgres.login.RouterSecret;
+import io.omnisql.postgres.protocol.StartupPacket;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Work;
@@ -82,7 +84,8 @@ public final class GroupRelay implements AutoCloseable {
                 Channel server = Channel.overUnix(SocketChannel.open(postgres))) {
             var losesAnswer = new AtomicBoolean();
             untilClosed(() -> passAnswers(server, router, losesAnswer));
-            Buffer message = startup((StartupMessage) router.readPacket(10_000));
+            StartupPacket first = router.readPacket(10_000);
+            Buffer message = first instanceof CancelKey key ? key.request() : startup((StartupMessage) first);
             for (Loss loss = null; loss != Loss.REQUEST; loss = lossAt(message)) {
                 losesAnswer.compareAndSet(false, loss == Loss.ANSWER);
                 server.write(message);

@@ -41,6 +41,7 @@ public final class Scripts {
                 "group/change-completion.sql",
                 "group/sequences.sql",
                 "group/snapshots.sql",
+                "group/restore-points.sql",
                 "group/major-upgrade.sql",
                 "group/upserts.sql");
     }

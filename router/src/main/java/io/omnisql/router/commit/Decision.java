@@ -1,5 +1,6 @@
 package io.omnisql.router.commit;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.catalog.Groups;
@@ -20,6 +21,9 @@ public record Decision(int home, String id) {
     /** A coordinator trusts what it reads only for a fraction of this time, so a row that is missing has never existed. */
     static final Duration KEPT = Duration.ofMinutes(10);
 
+    /** The names of a group's prepared transactions. */
+    static final String PREPARED = "SELECT gid FROM pg_prepared_xacts WHERE database = current_database()";
+
     private static final Pattern NAME = Pattern.compile("omnisql:(\\d{1,9}):([0-9a-f]{64}):\\d+");
     private static final String COMMITTED = """
             SELECT encode(id, 'hex') FROM omnisql.decision
@@ -35,8 +39,7 @@ public record Decision(int home, String id) {
 
     /** The decisions for the prepared transactions in the groups of these sessions. */
     public static Set<Decision> preparedIn(Collection<Backend> sessions) throws IOException {
-        return Backend.executeAll(sessions, "SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")
-                .stream()
+        return Backend.executeAll(sessions, PREPARED).stream()
                 .flatMap(row -> of(row.text(0)).stream())
                 .collect(Collectors.toSet());
     }
@@ -67,6 +70,16 @@ public record Decision(int home, String id) {
                             INSERT INTO omnisql.decision AS d (id, is_committed) VALUES (decode($1, 'hex'), false)
                             ON CONFLICT (id) DO UPDATE SET is_committed = d.is_committed RETURNING is_committed""", id).flag(0);
             system.execute("COMMIT");
+            return isCommitted;
+        });
+    }
+
+    /** Settles the transaction, and ends one of its prepared parts accordingly. Returns whether it is committed. */
+    @CanIgnoreReturnValue
+    boolean resolve(Groups groups, int group, String preparedName) {
+        boolean isCommitted = settle(groups);
+        return groups.ask(group, system -> {
+            apply(system, preparedName, isCommitted);
             return isCommitted;
         });
     }

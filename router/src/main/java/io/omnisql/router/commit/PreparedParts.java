@@ -4,12 +4,13 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.wire.Deadline;
+import io.omnisql.router.wire.Row;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Waits for the second phase of commits. */
+/** Waits for the second phase of commits, or runs it. */
 public final class PreparedParts {
     /** If the coordinator has failed, a resolver needs a few seconds. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
@@ -39,6 +40,15 @@ public final class PreparedParts {
             if (!hasProgress && !deadline.pause()) {
                 throw Groups.unavailable(group, "a committed transaction is still prepared there");
             }
+        }
+    }
+
+    /** Ends this group's prepared parts of these transactions. Throws {@link SqlFailure} if another session is just ending one. */
+    public static void complete(Groups groups, int group, Set<Decision> decisions) {
+        for (Row part : groups.ask(group, system -> system.execute(Decision.PREPARED))) {
+            Decision.of(part.text(0))
+                    .filter(decisions::contains)
+                    .ifPresent(decision -> decision.resolve(groups, group, part.text(0)));
         }
     }
 

@@ -58,11 +58,7 @@ public final class Resolver {
 
     private void end(int group, String name, Decision decision) {
         try {
-            boolean isCommitted = decision.settle(groups);
-            groups.ask(group, system -> {
-                Decision.apply(system, name, isCommitted);
-                return true;
-            });
+            boolean isCommitted = decision.resolve(groups, group, name);
             LOG.infof("Prepared transaction resolved: group=%d name=%s committed=%s", group, name, isCommitted);
         } catch (SqlFailure e) {
             LOG.debugf("A prepared transaction stays: group=%d name=%s cause=%s", group, name, e.getMessage());

@@ -4,10 +4,13 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.change.Revision;
 import io.omnisql.router.commit.Decision;
+import io.omnisql.router.commit.PreparedParts;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Deadline;
+import io.omnisql.router.wire.Row;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -18,10 +21,21 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions that hold the {@link CommitBarrier} for one reader at a time. */
+/**
+ * The sessions that hold the {@link CommitBarrier} for one reader at a time. It does not depend on getting its locks: any role can take
+ * a lock that conflicts with them and keep it, and a commit can run a client's code for any time.
+ */
 final class BarrierHolder {
-    /** For the lock in a group, and for the prepared parts of committed transactions. */
-    private static final Duration WAIT_MAX = Duration.ofSeconds(1);
+    /** For the lock in a group. An ordinary commit has released it long before. */
+    private static final Duration LOCK_MAX = Duration.ofMillis(250);
+
+    /** For the commits ahead in the queues. It doubles with each attempt. */
+    private static final Duration DRAIN_MIN = Duration.ofMillis(50);
+
+    private static final int DOUBLINGS_MAX = 4;
+
+    /** For the coordinators of committed transactions. Then the holder commits their prepared parts itself. */
+    private static final Duration SECOND_PHASE_MAX = Duration.ofMillis(250);
 
     /** A commit queues only behind holders that have begun before it, so this is also its longest wait. */
     private static final Duration HOLD_MAX = Duration.ofSeconds(2);
@@ -29,9 +43,17 @@ final class BarrierHolder {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
     private static final Duration POLL = Duration.ofMillis(1);
 
-    private static final String LOCK = """
-            BEGIN; LOCK omnisql.commit_barrier IN SHARE MODE;
-            SELECT number FROM omnisql.member WHERE state <> 'REMOVED' ORDER BY 1""";
+    private static final String LOCK = "LOCK omnisql.commit_barrier IN SHARE MODE; ";
+
+    /** As a list prints them, and perhaps a further column. */
+    private static final String MEMBERS = """
+            SELECT '[' || string_agg(number::text, ', ' ORDER BY number) || ']' %s FROM omnisql.member WHERE state <> 'REMOVED'""";
+
+    private static final String MARK = ", set_config('omnisql_shard.mark', pg_current_snapshot()::text, true)";
+    private static final String DECIDED_SINCE_MARK =
+            """
+            SELECT count(*) FROM omnisql.decision
+            WHERE is_committed AND (transaction >= pg_snapshot_xmax(%1$s) OR transaction = ANY (ARRAY(SELECT pg_snapshot_xip(%1$s))))""".formatted("current_setting('omnisql_shard.mark')::pg_snapshot");
 
     /** The barrier was not reached, or was lost. Another attempt may succeed. */
     static final class NotHeld extends Exception {
@@ -45,25 +67,74 @@ final class BarrierHolder {
     private final Groups groups;
     private final SortedMap<Integer, Backend> sessions = new TreeMap<>();
 
+    /** The sessions whose requests wait in the queues; none while the holder relies on its locks. */
+    private final List<Backend> waiters = new ArrayList<>();
+
+    /** Whether something has kept a lock throughout the last attempt, so that the next need not wait for it again. */
+    private boolean isStalled;
+
     BarrierHolder(Groups groups) {
         this.groups = groups;
     }
 
-    /** Stops new decisions, and waits until the earlier ones are applied. All holders lock in the same order, which avoids deadlocks. */
-    void acquire(List<Integer> members) throws NotHeld {
+    /** Stops new decisions, and waits until the earlier ones are applied. The first attempt of a reader has the number 0. */
+    void acquire(List<Integer> members, int attempt) throws NotHeld {
         try {
             connect(members);
-            for (Backend session : sessions.values()) {
-                if (!session.execute(LOCK).stream()
-                        .map(row -> (int) row.number(0))
-                        .toList()
-                        .equals(members)) {
-                    throw new NotHeld("a group was added or removed");
-                }
+            if (isStalled || !lockInOrder(members)) {
+                queue(members, DRAIN_MIN.multipliedBy(1L << Math.min(attempt, DOUBLINGS_MAX)));
             }
             awaitApplied(committed(prepared()));
         } catch (IOException | SqlFailure e) {
             throw new NotHeld(e.getMessage());
+        }
+    }
+
+    /** False if a group does not grant the lock soon. All holders lock in the same order, which avoids deadlocks. */
+    private boolean lockInOrder(List<Integer> members) throws IOException, NotHeld {
+        try {
+            for (Backend session : sessions.values()) {
+                checkMembers(session.execute("BEGIN; " + LOCK + MEMBERS.formatted("")), members);
+            }
+            return true;
+        } catch (SqlFailure e) {
+            rethrowUnlessLockTimeout(e);
+            return false;
+        }
+    }
+
+    /**
+     * Does without the locks. Requests of further sessions stay in their queues, so new commits wait behind them. The commits ahead get a
+     * moment to end, and {@link #confirm} proves that none has ended since.
+     */
+    private void queue(List<Integer> members, Duration drain) throws IOException, NotHeld {
+        release();
+        for (int group : members) {
+            waiters.add(open(group));
+        }
+        for (Backend waiter : waiters) {
+            waiter.begin("BEGIN; SET LOCAL lock_timeout = 0; " + LOCK);
+        }
+        try {
+            Backend.executeAll(sessions.values(), "BEGIN; SET LOCAL lock_timeout = " + drain.toMillis() + "; " + LOCK);
+            isStalled = false;
+        } catch (SqlFailure e) {
+            rethrowUnlessLockTimeout(e);
+            isStalled = true;
+        }
+        sessions.values().forEach(Backend::rollBack);
+        checkMembers(Backend.executeAll(sessions.values(), "BEGIN; " + MEMBERS.formatted(MARK)), members);
+    }
+
+    private static void rethrowUnlessLockTimeout(SqlFailure failure) {
+        if (!failure.error().sqlState().equals("55P03")) {
+            throw failure;
+        }
+    }
+
+    private static void checkMembers(List<Row> lists, List<Integer> members) throws NotHeld {
+        if (!lists.stream().allMatch(list -> list.text(0).equals(members.toString()))) {
+            throw new NotHeld("a group was added or removed");
         }
     }
 
@@ -82,13 +153,13 @@ final class BarrierHolder {
     }
 
     private Backend open(int group) throws IOException {
-        Revision.ensure(groups, group);
         Backend session = groups.openSystem(group);
         try {
+            Revision.ensureCached(groups, group);
             session.channel().setTimeout(SILENCE_MAX);
             // Only confirm() asks a majority. It fails if an earlier query has run at a former leader.
             session.execute("SET omnisql.read_level = leader; SET lock_timeout = %d; SET transaction_timeout = %d"
-                    .formatted(WAIT_MAX.toMillis(), HOLD_MAX.toMillis()));
+                    .formatted(LOCK_MAX.toMillis(), HOLD_MAX.toMillis()));
             return session;
         } catch (IOException | SqlFailure e) {
             session.close();
@@ -109,27 +180,40 @@ final class BarrierHolder {
         return committed;
     }
 
-    private void awaitApplied(Set<Decision> committed) throws IOException, NotHeld {
-        Deadline deadline = Deadline.after(WAIT_MAX);
+    private void awaitApplied(Set<Decision> committed) throws IOException {
+        Deadline deadline = Deadline.after(SECOND_PHASE_MAX);
         while (!committed.isEmpty() && !Collections.disjoint(committed, prepared())) {
             if (deadline.isOver()) {
-                throw new NotHeld("a committed transaction is still prepared in a group");
+                sessions.keySet().forEach(group -> PreparedParts.complete(groups, group, committed));
+                return;
             }
             LockSupport.parkNanos(POLL.toNanos());
         }
     }
 
-    /** Ends the barrier. The query is linearizable, so it shows that each lock has lasted, at a node that is still the leader. */
+    /**
+     * Ends the barrier. The query is linearizable, so it shows that each lock has lasted, at a node that is still the leader. Without the
+     * locks, it sees every decision that the reader's snapshots may have.
+     */
     void confirm() throws NotHeld {
+        String decided = waiters.isEmpty() ? "SELECT" : DECIDED_SINCE_MARK;
         try {
-            Backend.executeAll(sessions.values(), CommitBarrier.CURRENT + "SELECT; COMMIT");
+            List<Row> counts = Backend.executeAll(sessions.values(), CommitBarrier.CURRENT + decided + "; COMMIT");
+            if (!waiters.isEmpty() && counts.stream().anyMatch(count -> count.number(0) > 0)) {
+                throw new NotHeld("a transaction across groups was committed meanwhile");
+            }
         } catch (IOException | SqlFailure e) {
             throw new NotHeld(e.getMessage());
         }
     }
 
-    /** Frees the locks of an attempt that has failed. */
+    /** Frees the locks, and withdraws the requests for them. */
     void release() {
         sessions.values().forEach(Backend::rollBack);
+        for (Backend waiter : waiters) {
+            waiter.cancel(); // PostgreSQL does not notice a closed connection while it waits.
+            waiter.close();
+        }
+        waiters.clear();
     }
 }

@@ -20,15 +20,18 @@ import org.jboss.logging.Logger;
  * and the groups limit their time, so neither a client nor a router that is cut off can extend it. Thread-safe.
  */
 public final class CommitBarrier {
-    /** Precedes a statement that takes a snapshot. Without it, a standby or a former leader could lack commits from before the barrier. */
-    public static final String CURRENT = "/* omnisql: read_level=linearizable */ ";
+    /**
+     * Precedes a statement that takes a snapshot. Without it, a standby or a former leader could lack commits from before the barrier.
+     * It also overrides the client's {@code not_before}, which could make the barrier wait for an index that never comes.
+     */
+    public static final String CURRENT = "/* omnisql: not_before=0 read_level=linearizable */ ";
 
     private static final Logger LOG = Logger.getLogger(CommitBarrier.class);
 
     /** How long a reader makes new attempts. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** Each has a session in every group. */
+    /** Each has a session in every group, and at times two. */
     private static final int HOLDERS_MAX = 8;
 
     /** Takes a reader's snapshots. */
@@ -52,12 +55,12 @@ public final class CommitBarrier {
     /** Returns when the last snapshots were all taken within one barrier. Throws their failures, or 40001 if no attempt succeeds. */
     public void run(Snapshots snapshots) throws IOException {
         Deadline deadline = Deadline.after(PATIENCE);
-        while (true) {
+        for (int attempt = 0; ; attempt++) {
             List<Integer> groups = catalog.layout().groups();
             snapshots.prepare(groups);
             BarrierHolder holder = borrow();
             try {
-                holder.acquire(groups);
+                holder.acquire(groups, attempt);
                 snapshots.take();
                 holder.confirm();
                 return;

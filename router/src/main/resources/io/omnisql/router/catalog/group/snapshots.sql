@@ -18,6 +18,11 @@ CREATE CONSTRAINT TRIGGER pass_barrier AFTER INSERT ON omnisql.decision INITIALL
 FOR EACH ROW WHEN (NEW.is_committed) EXECUTE FUNCTION omnisql.pass_barrier();
 ALTER TABLE omnisql.decision ENABLE ALWAYS TRIGGER pass_barrier;
 
+-- A reader that does not get the lock looks here for decisions that are newer than a snapshot. The default must not rewrite the table.
+ALTER TABLE omnisql.decision ADD IF NOT EXISTS transaction xid8;
+ALTER TABLE omnisql.decision ALTER transaction SET DEFAULT pg_current_xact_id();
+CREATE INDEX IF NOT EXISTS decision_transaction ON omnisql.decision (transaction);
+
 -- A STABLE function has the snapshot of the query that calls it, and so has the cursor that it opens.
 CREATE OR REPLACE FUNCTION omnisql.open_cursor(step int) RETURNS int LANGUAGE plpgsql STABLE AS $$
 DECLARE
