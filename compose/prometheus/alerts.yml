@@ -1,4 +1,4 @@
-# Alerts for the nodes and gateways of one cluster. Each has a section in docs/monitoring.md, which also names their tests.
+# Alerts for the nodes and gateways of one cluster, and the routers of one sharded database. Each has a section in docs/monitoring.md, which also names their tests.
 groups:
   - name: omnisql
     rules:
@@ -188,3 +188,56 @@ groups:
         annotations:
           summary: "Backups have the problem {{ $labels.code }}: /admin/v1/backups says why"
           runbook: docs/monitoring.md#omnisqlbackupproblem
+  - name: omnisql-router
+    rules:
+      - alert: OmniSqlRouterDown
+        expr: up{job="omnisql-router"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The router {{ $labels.instance }} does not answer"
+          runbook: docs/monitoring.md#omnisqlrouterdown
+      # Such a router has no metrics of groups, so no other alert would fire.
+      - alert: OmniSqlRouterNotReady
+        expr: omnisql_router_ready == 0
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "The router {{ $labels.instance }} has not completed its start, and takes no clients"
+          runbook: docs/monitoring.md#omnisqlrouternotready
+      - alert: OmniSqlGroupDown
+        expr: omnisql_shard_group_up == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reaches no leader of group {{ $labels.group }}, so statements that need this group fail"
+          runbook: docs/monitoring.md#omnisqlgroupdown
+      - alert: OmniSqlPreparedTransactionOld
+        expr: max by (group) (omnisql_shard_group_oldest_prepared_seconds) > 60
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A transaction has been prepared in group {{ $labels.group }} for {{ $value | humanizeDuration }}, and keeps its locks"
+          runbook: docs/monitoring.md#omnisqlpreparedtransactionold
+      - alert: OmniSqlChangeStuck
+        expr: max(omnisql_shard_change_lock_seconds) > 1800
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A move or a transaction with DDL has run for {{ $value | humanizeDuration }}, so other moves, DDL and restore points fail"
+          runbook: docs/monitoring.md#omnisqlchangestuck
+      # A router repeats its own moves after ten minutes at most, so the range covers the pauses.
+      - alert: OmniSqlMoveFailed
+        expr: sum(increase(omnisql_shard_moves_total{outcome="failed"}[30m])) > 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "A move or split of a range has failed: omnisql.moves says why"
+          runbook: docs/monitoring.md#omnisqlmovefailed
+      - alert: OmniSqlHistoryBroken
+        expr: omnisql_shard_history_broken == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot replay the history of the schema, so DDL and statements across groups fail"
+          runbook: docs/monitoring.md#omnisqlhistorybroken

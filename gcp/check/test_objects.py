@@ -31,7 +31,7 @@ class ObjectsTest(unittest.TestCase):
         self.assertEqual(yaml.safe_load(alerts), objects["Rules"]["spec"])
         self.assertEqual(objects["OmniSqlCluster"]["metadata"]["namespace"], objects["Rules"]["metadata"]["namespace"])
         jobs = {item["metadata"]["name"] for item in render_all("dev") if item["kind"] == "PodMonitoring"}
-        self.assertEqual({"omnisql", "omnisql-gateway"}, jobs)
+        self.assertEqual({"omnisql", "omnisql-gateway", "omnisql-router"}, jobs)
         for job in jobs:
             self.assertIn(f'up{{job="{job}"}}', alerts)
         # A pod that cannot be scheduled is no target, so only its peers can report it.

@@ -35,6 +35,22 @@ spec:
   targetLabels:
     metadata: [pod, container, node]
 ---
+# The same for the routers of a sharded database, whose management port has no TLS.
+apiVersion: monitoring.googleapis.com/v1
+kind: PodMonitoring
+metadata:
+  name: omnisql-router
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: omnisql-router
+  endpoints:
+    - port: admin
+      path: /q/metrics
+      interval: 30s
+  targetLabels:
+    metadata: [pod, container, node]
+---
 # Admits Prometheus to the management port. The operator's own policies do not.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -43,7 +59,7 @@ metadata:
 spec:
   podSelector:
     matchExpressions:
-      - {key: app.kubernetes.io/name, operator: In, values: [omnisql, omnisql-gateway]}
+      - {key: app.kubernetes.io/name, operator: In, values: [omnisql, omnisql-gateway, omnisql-router]}
   policyTypes: [Ingress]
   ingress:
     - from:

@@ -134,3 +134,22 @@ tests:
             exp_annotations:
               summary: orders-gateways-b does not reach every member that could become the leader
               runbook: docs/monitoring.md#omnisqlgatewaylacksmember
+
+  - name: an old prepared transaction is reported once, and only for its sharded database
+    interval: 1m
+    input_series:
+      - series: 'omnisql_shard_group_oldest_prepared_seconds{namespace="shop", app_kubernetes_io_instance="orders", instance="a", group="2"}'
+        values: 0+60x10
+      - series: 'omnisql_shard_group_oldest_prepared_seconds{namespace="shop", app_kubernetes_io_instance="orders", instance="b", group="2"}'
+        values: 0+60x10
+      - series: 'omnisql_shard_group_oldest_prepared_seconds{namespace="shop", app_kubernetes_io_instance="billing", instance="c", group="2"}'
+        values: 2x10
+    alert_rule_test:
+      - {eval_time: 2m, alertname: OmniSqlPreparedTransactionOld, exp_alerts: []}
+      - eval_time: 3m
+        alertname: OmniSqlPreparedTransactionOld
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, app_kubernetes_io_instance: orders, group: "2"}
+            exp_annotations:
+              summary: A transaction has been prepared in group 2 for 3m 0s, and keeps its locks
+              runbook: docs/monitoring.md#omnisqlpreparedtransactionold

@@ -67,6 +67,7 @@ final class Monitoring {
     /** Opens the port. The router is not ready until {@link #ready}. */
     Monitoring(InetSocketAddress address, RouterSecret secret) throws IOException {
         this.secret = secret;
+        Gauge.builder("omnisql.router.ready", () -> parts == null ? 0 : 1).register(metrics);
         var options = new VertxOptions()
                 .setEventLoopPoolSize(1)
                 .setFileSystemOptions(new FileSystemOptions()

@@ -1,9 +1,11 @@
 package io.omnisql.router;
 
+import io.micrometer.core.instrument.Gauge;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Member;
+import io.omnisql.router.change.ChangeLockAge;
 import io.omnisql.router.change.Revision;
 import io.omnisql.router.change.Sizes;
 import io.omnisql.router.commit.Resolver;
@@ -44,6 +46,8 @@ final class Steward {
     }
 
     void start() {
+        Gauge.builder("omnisql.shard.history.broken", () -> services.engine().isHistoryBroken() ? 1 : 0)
+                .register(services.metrics());
         repeat("map", SECOND, SECOND, this::watch);
         repeat(
                 "history",
@@ -54,6 +58,7 @@ final class Steward {
         repeat("settings", SECOND, SECOND, this::readGroups);
         repeat("groups", SECOND, OFTEN, this::changeGroups);
         repeat("sizes", OFTEN, OFTEN, sizes::measure);
+        repeat("change-lock", OFTEN, OFTEN, new ChangeLockAge(catalog.groups(), services.metrics())::measure);
         repeat("decisions", MINUTE, MINUTE, resolver::forget);
         repeat("ranges", OFTEN, AFTER_FAILED_MOVES, () -> {
             services.ranges().tidyIfDue();

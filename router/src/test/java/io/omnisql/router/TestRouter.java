@@ -195,6 +195,10 @@ final class TestRouter implements AutoCloseable {
         }
     }
 
+    int adminPort() {
+        return adminPort;
+    }
+
     int sqlPort() {
         return sqlPort;
     }

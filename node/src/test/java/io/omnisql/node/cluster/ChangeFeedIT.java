@@ -10,15 +10,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.omnisql.admin.Metrics;
-import io.omnisql.node.monitoring.Prometheus;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.PostgresPrograms;
-import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.monitoring.Prometheus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -183,7 +181,7 @@ class ChangeFeedIT {
     @Test
     @Order(5)
     void lagAndLossAndAMissingAnchorRaiseAlerts() throws IOException {
-        assumeTrue(Program.isInstalled("prometheus"), "SKIPPED: alerts need Prometheus (Debian: prometheus)");
+        Prometheus.assumeInstalled();
         try (Prometheus prometheus = Prometheus.start(folder.resolve("prometheus"), cluster.running())) {
             awaitFiring("OmniSqlSlotLag", "unread", prometheus);
             awaitFiring("OmniSqlSlotLost", "prepared", prometheus);

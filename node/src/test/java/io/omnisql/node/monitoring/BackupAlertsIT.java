@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnisql.backup.store.Minio;
-import io.omnisql.node.monitoring.Prometheus.Alert;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.monitoring.Prometheus;
+import io.omnisql.testkit.monitoring.Prometheus.Alert;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -25,7 +26,7 @@ class BackupAlertsIT {
     @Test
     void unreachableStoreRaisesTheAlertsForBackupsUntilItIsBack(@TempDir Path folder, @TempDir Path storeFolder)
             throws Exception {
-        MonitoringIT.requirePrometheus();
+        Prometheus.assumeInstalled();
         try (Minio store = Minio.start(storeFolder);
                 TestCluster cluster = TestCluster.start(folder, 1, settings(store));
                 Prometheus prometheus = Prometheus.start(folder.resolve("prometheus"), cluster.running())) {

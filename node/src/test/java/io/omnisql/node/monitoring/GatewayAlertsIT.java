@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.omnisql.testkit.FreePorts;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.monitoring.Prometheus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,11 +24,16 @@ class GatewayAlertsIT {
 
     @Test
     void gatewayThatIsDownOrReachesNoMemberRaisesAlertsUntilItIsRepaired(@TempDir Path folder) throws Exception {
-        MonitoringIT.requirePrometheus();
+        Prometheus.assumeInstalled();
         try (TestCluster cluster = TestCluster.start(folder, 1)) {
             TestNode gateway = cluster.addGateway(11);
-            try (Prometheus prometheus =
-                    Prometheus.start(folder.resolve("prometheus"), cluster.running(), List.of(gateway))) {
+            try (Prometheus prometheus = Prometheus.start(
+                    folder.resolve("prometheus"),
+                    Map.of(
+                            "omnisql",
+                            Prometheus.ports(cluster.running()),
+                            "omnisql-gateway",
+                            Prometheus.ports(List.of(gateway))))) {
                 awaitNoGatewayAlert(prometheus);
 
                 gateway.kill();

@@ -2,6 +2,9 @@ package io.omnisql.node.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.testkit.FreePorts;
+import io.omnisql.testkit.monitoring.Dashboard;
+import io.omnisql.testkit.monitoring.Prometheus;
+import io.omnisql.testkit.monitoring.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@ package io.omnisql.node.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.testkit.monitoring.AlertRules;
+import io.omnisql.testkit.monitoring.Dashboard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,15 +13,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Keeps the alert rules, their sections in the manual and their tests in step, and checks the structure of the dashboard. */
+/** Keeps the alert rules, their sections in the manual and their tests in step, and checks the structure of the dashboards. */
 class MonitoringFilesTest {
     private static final String MANUAL = "docs/monitoring.md";
     private static final Path TESTS = Path.of("src/test/java/io/omnisql/node/monitoring");
     private static final int GRID_COLUMNS = 24;
 
     private final AlertRules alerts = AlertRules.read();
-    private final Dashboard dashboard = Dashboard.read();
     private final String manual = Files.readString(Path.of("..", MANUAL));
 
     MonitoringFilesTest() throws IOException {}
@@ -58,33 +61,40 @@ class MonitoringFilesTest {
         String tests = Files.readString(TESTS.resolve("MonitoringIT.java"))
                 + Files.readString(TESTS.resolve("BackupAlertsIT.java"))
                 + Files.readString(TESTS.resolve("GatewayAlertsIT.java"))
-                + Files.readString(TESTS.resolve("../cluster/ChangeFeedIT.java"));
+                + Files.readString(TESTS.resolve("../cluster/ChangeFeedIT.java"))
+                + Files.readString(Path.of("../router/src/test/java/io/omnisql/router/RouterAlertsIT.java"));
 
         assertThat(matches("(?:awaitFiring|firingAt)\\(\"(\\w+)\"", tests)).hasSameElementsAs(alerts.names());
     }
 
     /** Otherwise a panel would show other clusters, or the heap of any Java program. */
-    @Test
-    void dashboardSelectsTheChosenClusterInEveryMetric() {
+    @ParameterizedTest
+    @MethodSource("jobs")
+    void dashboardSelectsTheChosenClusterInEveryMetric(String job) throws IOException {
+        var dashboard = Dashboard.of(job);
+
         assertThat(dashboard.definition().findValuesAsText("expr"))
                 .flatMap(expression -> matches("\\b((?:omnisql_\\w+|jvm_\\w+|up)\\b(?:\\{[^}]*})?)", expression))
                 .isNotEmpty()
                 .allSatisfy(selector -> assertThat(selector)
                         .contains(
-                                "job=\"omnisql\"",
+                                "job=\"" + job + "\"",
                                 "namespace=~\"$namespace\"",
                                 "app_kubernetes_io_instance=~\"$cluster\""));
     }
 
-    @Test
-    void dashboardUsesOnlyTheChosenDataSource() {
-        assertThat(dashboard.definition().findValues("datasource"))
+    @ParameterizedTest
+    @MethodSource("jobs")
+    void dashboardUsesOnlyTheChosenDataSource(String job) throws IOException {
+        assertThat(Dashboard.of(job).definition().findValues("datasource"))
                 .extracting(source -> source.get("uid").asText())
                 .containsOnly("${datasource}");
     }
 
-    @Test
-    void panelsFitTheGridAndDoNotOverlap() {
+    @ParameterizedTest
+    @MethodSource("jobs")
+    void panelsFitTheGridAndDoNotOverlap(String job) throws IOException {
+        var dashboard = Dashboard.of(job);
         List<List<Integer>> cells = new ArrayList<>();
         for (JsonNode panel : dashboard.panels()) {
             int left = panel.at("/gridPos/x").asInt();
@@ -98,6 +108,10 @@ class MonitoringFilesTest {
 
         assertThat(cells).isNotEmpty().doesNotHaveDuplicates();
         assertThat(dashboard.panels()).extracting(panel -> panel.get("id")).doesNotHaveDuplicates();
+    }
+
+    static List<String> jobs() {
+        return List.of("omnisql", "omnisql-router");
     }
 
     private static String anchor(JsonNode rule) {

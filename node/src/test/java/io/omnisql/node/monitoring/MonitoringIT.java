@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.omnisql.node.cluster.Damage;
 import io.omnisql.node.cluster.SmallDisks;
-import io.omnisql.node.monitoring.Prometheus.Alert;
-import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.monitoring.AlertRules;
+import io.omnisql.testkit.monitoring.Dashboard;
+import io.omnisql.testkit.monitoring.Prometheus;
+import io.omnisql.testkit.monitoring.Prometheus.Alert;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +53,7 @@ class MonitoringIT {
 
     @BeforeAll
     void start(@TempDir Path folder) throws IOException, SQLException {
-        requirePrometheus();
+        Prometheus.assumeInstalled();
         loginRules = Files.writeString(folder.resolve("pg_hba.conf"), LOGIN_RULES);
         cluster = TestCluster.configure(folder, 3, Map.of("OMNISQL_SQL_HBA_FILE", loginRules.toString()));
         started.push(disks);
@@ -91,7 +93,7 @@ class MonitoringIT {
     @Test
     @Order(2)
     void everyQueryOfTheDashboardFindsDataInPrometheus() throws IOException {
-        awaitData(Dashboard.read(), prometheus::values);
+        awaitData(Dashboard.of("omnisql"), prometheus::values);
     }
 
     @Test
@@ -365,10 +367,6 @@ class MonitoringIT {
 
     private static ConditionFactory patiently() {
         return await().atMost(TestCluster.TIMEOUT).pollInterval(Duration.ofMillis(250));
-    }
-
-    static void requirePrometheus() {
-        require(Program.isInstalled("prometheus"), "alerts and dashboard need Prometheus (Debian: prometheus)");
     }
 
     private static void require(boolean isAvailable, String reason) {

@@ -1,5 +1,7 @@
 package io.omnisql.router.change;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.omnisql.postgres.protocol.SqlFailure;
@@ -49,6 +51,13 @@ public final class Ranges {
         this.metrics = metrics;
         this.running = new AtomicInteger();
         Gauge.builder("omnisql.shard.moves.running", running::get).register(metrics);
+        // Prometheus sees no increase in the first value of a series.
+        List.of("done", "failed").forEach(this::moves);
+    }
+
+    @CanIgnoreReturnValue
+    private Counter moves(String outcome) {
+        return metrics.counter("omnisql.shard.moves", "outcome", outcome);
     }
 
     /** Moves the range of a key to a group. */
@@ -227,7 +236,7 @@ public final class Ranges {
 
     private void ended(String entry, @Nullable Duration pause, @Nullable String error) {
         String state = error == null ? "done" : "failed";
-        metrics.counter("omnisql.shard.moves", "outcome", state).increment();
+        moves(state).increment();
         LOG.infof("Move ended: state=%s pause=%s cause=%s", state, pause, error);
         try {
             groups.ask(

@@ -90,6 +90,10 @@ public final class Engine {
     private final PostgresServer server;
     private final Catalog catalog;
     private volatile long replayed;
+
+    /** The version of the last entry whose replay has failed. */
+    private volatile long failed;
+
     private volatile String knownRoles = "";
     private volatile @Nullable Copy copy;
     private @Nullable Draft draft;
@@ -196,7 +200,7 @@ public final class Engine {
                 return HistoryEntry.read(system, replayed, version);
             });
             for (Map.Entry<Long, HistoryEntry> entry : page.entrySet()) {
-                var _ = replay(entry.getValue(), session -> session.execute("COMMIT"));
+                commit(entry.getKey(), entry.getValue());
                 isCodeOutdated = true;
                 replayed = entry.getKey();
             }
@@ -204,6 +208,25 @@ public final class Engine {
                 replayed = version;
             }
         }
+    }
+
+    private void commit(long version, HistoryEntry entry) throws IOException {
+        try {
+            var _ = replay(entry, session -> session.execute("COMMIT"));
+        } catch (SqlFailure e) {
+            if (failed != version) {
+                LOG.warnf(
+                        "The router cannot replay an entry of the history: version=%d cause=%s",
+                        version, e.getMessage());
+            }
+            failed = version;
+            throw e;
+        }
+    }
+
+    /** Whether the router's PostgreSQL has refused the next entry of the history. A group that is down does not count. */
+    public boolean isHistoryBroken() {
+        return failed > replayed;
     }
 
     /** Reads the schema with this entry. Throws {@link SqlFailure} if routers could not replay it after that version. */

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** The alerts of {@code compose/prometheus/alerts.yml}, restricted to one cluster, because one Prometheus may monitor several. */
+/** The alerts of {@code compose/prometheus/alerts.yml}, restricted to one cluster or database, because one Prometheus may monitor several. */
 final class AlertRules {
     private static final String FILE = "/alerts.yml";
     private static final List<String> NEED_LEADER = List.of("OmniSqlNoLeader", "OmniSqlNoPrimary");
@@ -24,7 +24,19 @@ final class AlertRules {
 
     /** The rule groups for the cluster. */
     static List<Map<String, Object>> of(Names names) {
-        return groups().stream().map(group -> narrowed(group, names)).toList();
+        return group("omnisql", names);
+    }
+
+    /** The rule groups for the routers of the sharded database with these names. */
+    static List<Map<String, Object>> ofRouters(Names names) {
+        return group("omnisql-router", names);
+    }
+
+    private static List<Map<String, Object>> group(String name, Names names) {
+        return groups().stream()
+                .filter(group -> name.equals(group.get("name")))
+                .map(group -> narrowed(group, names))
+                .toList();
     }
 
     /** The rule groups for a standby cluster. It has no leader, so they lack the alerts that would always fire. */

@@ -23,7 +23,12 @@ class AlertRulesTest {
     void alertsFireOnlyForTheClusterThatHasTheCause(@TempDir Path folder) throws IOException, InterruptedException {
         assumePromtool();
         for (String cluster : List.of("orders", "billing")) {
-            var rules = Map.of("groups", AlertRules.of(new Names("shop", cluster)));
+            var names = new Names("shop", cluster);
+            var rules = Map.of(
+                    "groups",
+                    List.of(
+                            AlertRules.of(names).getFirst(),
+                            AlertRules.ofRouters(names).getFirst()));
             new YAMLMapper().writeValue(folder.resolve(cluster + ".yaml").toFile(), rules);
         }
         Path cases = Files.copy(CASES, folder.resolve(CASES.getFileName()));

@@ -18,7 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.assertj.core.api.InstanceOfAssertFactories;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MonitoringObjectsTest {
@@ -102,19 +102,18 @@ class MonitoringObjectsTest {
     }
 
     @Test
-    void prometheusRuleContainsAllAlertsOfTheFile() throws IOException {
+    void rulesOfNodesAndRoutersContainAllAlertsOfTheFile() throws IOException {
         long inFile = Files.readAllLines(ALERTS).stream()
                 .filter(line -> line.strip().startsWith("- alert:"))
                 .count();
 
-        var groups = AlertRules.of(new Names("shop", "orders"));
+        var names = new Names("shop", "orders");
 
         assertThat(inFile).isPositive();
-        assertThat(groups)
-                .singleElement()
-                .satisfies(group -> assertThat(group.get("rules"))
-                        .asInstanceOf(InstanceOfAssertFactories.LIST)
-                        .hasSize((int) inFile));
+        assertThat(Stream.concat(AlertRules.of(names).stream(), AlertRules.ofRouters(names).stream()))
+                .hasSize(2)
+                .flatMap(group -> List.copyOf((List<?>) group.getOrDefault("rules", List.of())))
+                .hasSize((int) inFile);
     }
 
     /** A read replica never lags behind its own decided index, so that the difference of its indexes hides its lag. */

@@ -1,4 +1,4 @@
-package io.omnisql.node.monitoring;
+package io.omnisql.testkit.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** A process that answers HTTP requests with JSON on the loopback address. */
-final class Server implements AutoCloseable {
+public final class Server implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
@@ -30,7 +30,7 @@ final class Server implements AutoCloseable {
     }
 
     /** Starts the program, and waits until it answers at {@code readyPath}. */
-    static Server start(ProcessBuilder program, Path log, int port, String readyPath) throws IOException {
+    public static Server start(ProcessBuilder program, Path log, int port, String readyPath) throws IOException {
         var server = new Server(
                 program.redirectErrorStream(true).redirectOutput(log.toFile()).start(), port);
         try {
@@ -45,15 +45,18 @@ final class Server implements AutoCloseable {
         }
     }
 
-    URI address() {
+    /** Its scheme, host and port. */
+    public URI address() {
         return address;
     }
 
-    JsonNode get(String path) throws IOException, InterruptedException {
+    /** The answer, which must have the status 200. */
+    public JsonNode get(String path) throws IOException, InterruptedException {
         return send(HttpRequest.newBuilder(address.resolve(path)));
     }
 
-    JsonNode post(String path, Object body) throws IOException, InterruptedException {
+    /** Like {@link #get}, with a body in JSON. */
+    public JsonNode post(String path, Object body) throws IOException, InterruptedException {
         return send(HttpRequest.newBuilder(address.resolve(path))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body))));

@@ -1,4 +1,4 @@
-package io.omnisql.node.monitoring;
+package io.omnisql.testkit.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -7,24 +7,25 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The definition of a Grafana dashboard. */
-record Dashboard(JsonNode definition) {
-    static final Path FILE = Path.of("../compose/grafana/dashboards/omnisql.json");
+public record Dashboard(JsonNode definition) {
+    private static final Path FOLDER = Path.of("../compose/grafana/dashboards");
 
     /** A query of the panel with this title. */
-    record Query(String panel, String expression) {}
+    public record Query(String panel, String expression) {}
 
-    /** The dashboard that users get. */
-    static Dashboard read() throws IOException {
-        return new Dashboard(new ObjectMapper().readTree(FILE.toFile()));
+    /** The dashboard that users get for the targets of this job. */
+    public static Dashboard of(String job) throws IOException {
+        return new Dashboard(
+                new ObjectMapper().readTree(FOLDER.resolve(job + ".json").toFile()));
     }
 
     /** The panels, including the headings of rows. */
-    List<JsonNode> panels() {
+    public List<JsonNode> panels() {
         return definition.get("panels").valueStream().toList();
     }
 
     /** The queries of all panels, with the choice "All" for each variable. */
-    List<Query> queries() {
+    public List<Query> queries() {
         return panels().stream()
                 .flatMap(panel -> panel.findValuesAsText("expr").stream()
                         .map(expression -> new Query(panel.get("title").asText(), interpolated(expression))))

@@ -1,4 +1,4 @@
-package io.omnisql.node.monitoring;
+package io.omnisql.testkit.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,16 +8,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The alert rules that users get. */
-final class AlertRules {
+public final class AlertRules {
     static final Path FILE = Path.of("../compose/prometheus/alerts.yml");
 
     /** The threshold for the lag in the shortened rules. The real one needs minutes of commits. */
-    static final int LAG_ENTRIES_MAX = 500;
+    public static final int LAG_ENTRIES_MAX = 500;
 
     /** The threshold for the ages of transactions in the shortened rules. Only the test of these alerts uses so many ids. */
-    static final int TRANSACTION_AGE_MAX = 30_000;
+    public static final int TRANSACTION_AGE_MAX = 30_000;
 
-    static final int MULTIXACT_AGE_MAX = 100;
+    /** The same for multixacts. */
+    public static final int MULTIXACT_AGE_MAX = 100;
 
     /** The machine's own disk may really be nearly full, so only the small ones of a test count. */
     private static final String SMALL_DISK = "(omnisql_disk_size_bytes <= 2^30)";
@@ -30,15 +31,18 @@ final class AlertRules {
         this.document = document;
     }
 
-    static AlertRules read() throws IOException {
+    /** Reads the file. */
+    public static AlertRules read() throws IOException {
         return new AlertRules(YAML.readTree(FILE.toFile()));
     }
 
-    List<JsonNode> rules() {
+    /** The alerts of all groups of rules. */
+    public List<JsonNode> rules() {
         return document.findParents("alert");
     }
 
-    List<String> names() {
+    /** Their names, in order. */
+    public List<String> names() {
         return document.findValuesAsText("alert");
     }
 
@@ -52,6 +56,7 @@ final class AlertRules {
                     .replaceAll("\\[\\d+[mh]]", "[5s]")
                     .replace("> 500000000", "> " + TRANSACTION_AGE_MAX)
                     .replace("> 800000000", "> " + MULTIXACT_AGE_MAX)
+                    .replaceAll("_seconds\\) > (60|1800)$", "_seconds) > 1")
                     .replace("> 2^30", "> 2^20")
                     .replace("omnisql_disk_size_bytes", SMALL_DISK)
                     .replace("lag_entries > 10000", "lag_entries > " + LAG_ENTRIES_MAX);

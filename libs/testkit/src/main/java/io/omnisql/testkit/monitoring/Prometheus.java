@@ -1,10 +1,13 @@
-package io.omnisql.node.monitoring;
+package io.omnisql.testkit.monitoring;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.omnisql.testkit.FreePorts;
+import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.net.URI;
@@ -14,8 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
-/** A Prometheus with the settings of Docker Compose, which reads test nodes every second and has the shortened alert rules. */
+/** A Prometheus with the settings of Docker Compose, which reads its targets every second and has the shortened alert rules. */
 public final class Prometheus implements AutoCloseable {
     private static final Path SETTINGS = Path.of("../compose/prometheus/prometheus.yml");
     private static final YAMLMapper YAML = new YAMLMapper();
@@ -23,19 +27,31 @@ public final class Prometheus implements AutoCloseable {
     private final Server server;
 
     /** An alert that is pending or firing. {@code instance} is empty if it concerns the whole cluster. */
-    record Alert(String name, String instance, boolean isFiring, String summary) {}
+    public record Alert(String name, String instance, boolean isFiring, String summary) {}
 
     private Prometheus(Server server) {
         this.server = server;
     }
 
-    public static Prometheus start(Path folder, List<TestNode> nodes) throws IOException {
-        return start(folder, nodes, List.of());
+    /** Skips the test, with a message, unless the program is installed. */
+    public static void assumeInstalled() {
+        String reason = "SKIPPED: alerts and dashboards need Prometheus (Debian: prometheus)";
+        boolean isInstalled = Program.isInstalled("prometheus");
+        if (!isInstalled) {
+            System.err.println(reason);
+        }
+        assumeTrue(isInstalled, reason);
     }
 
-    static Prometheus start(Path folder, List<TestNode> nodes, List<TestNode> gateways) throws IOException {
+    /** Starts one that reads these nodes. */
+    public static Prometheus start(Path folder, List<TestNode> nodes) throws IOException {
+        return start(folder, Map.of("omnisql", ports(nodes)));
+    }
+
+    /** Starts one that reads these jobs. Each has the management ports of its instances. */
+    public static Prometheus start(Path folder, Map<String, Map<String, Integer>> jobs) throws IOException {
         Path settings = Files.createDirectories(folder).resolve(SETTINGS.getFileName());
-        YAML.writeValue(settings.toFile(), settings(nodes, gateways));
+        YAML.writeValue(settings.toFile(), settings(jobs));
         AlertRules.read().writeShortened(folder.resolve(AlertRules.FILE.getFileName()));
         int port = FreePorts.next();
         var program = new ProcessBuilder(
@@ -46,38 +62,42 @@ public final class Prometheus implements AutoCloseable {
         return new Prometheus(Server.start(program, folder.resolve("log"), port, "/api/v1/query?query=up"));
     }
 
-    private static JsonNode settings(List<TestNode> nodes, List<TestNode> gateways) throws IOException {
-        JsonNode settings = YAML.readTree(SETTINGS.toFile());
+    private static JsonNode settings(Map<String, Map<String, Integer>> jobs) throws IOException {
+        var settings = (ObjectNode) YAML.readTree(SETTINGS.toFile());
         ((ObjectNode) settings.get("global")).put("scrape_interval", "1s").put("evaluation_interval", "500ms");
-        var ofNodes = (ObjectNode) settings.at("/scrape_configs/0");
-        ofNodes.set("static_configs", targets(nodes));
-        if (!gateways.isEmpty()) {
-            ObjectNode ofGateways = ofNodes.deepCopy().put("job_name", "omnisql-gateway");
-            ofGateways.set("static_configs", targets(gateways));
-            ((ArrayNode) settings.get("scrape_configs")).add(ofGateways);
-        }
+        var model = (ObjectNode) settings.at("/scrape_configs/0");
+        ArrayNode all = settings.putArray("scrape_configs");
+        jobs.forEach((job, ports) ->
+                all.add(model.deepCopy().put("job_name", job).<JsonNode>set("static_configs", targets(ports))));
         return settings;
     }
 
-    private static JsonNode targets(List<TestNode> nodes) {
-        var targets = nodes.stream()
-                .map(node -> Map.of(
-                        "targets", List.of("127.0.0.1:" + node.adminPort()),
-                        "labels", Map.of("instance", instance(node))))
+    private static JsonNode targets(Map<String, Integer> ports) {
+        var targets = ports.entrySet().stream()
+                .map(port -> Map.of(
+                        "targets", List.of("127.0.0.1:" + port.getValue()),
+                        "labels", Map.of("instance", port.getKey())))
                 .toList();
         return YAML.valueToTree(targets);
     }
 
+    /** The management ports of nodes or gateways, by {@link #instance}. */
+    public static Map<String, Integer> ports(List<TestNode> nodes) {
+        return nodes.stream().collect(Collectors.toMap(Prometheus::instance, TestNode::adminPort));
+    }
+
     /** The value of the label instance. */
-    static String instance(TestNode node) {
+    public static String instance(TestNode node) {
         return "node-" + node.id();
     }
 
-    URI address() {
+    /** Its scheme, host and port. */
+    public URI address() {
         return server.address();
     }
 
-    List<Alert> alerts() throws IOException, InterruptedException {
+    /** Those that are pending or firing. */
+    public List<Alert> alerts() throws IOException, InterruptedException {
         return server.get("/api/v1/alerts")
                 .at("/data/alerts")
                 .valueStream()
@@ -98,12 +118,12 @@ public final class Prometheus implements AutoCloseable {
     }
 
     /** The errors of the last evaluation. A rule with an error never fires. */
-    List<String> ruleErrors() throws IOException, InterruptedException {
+    public List<String> ruleErrors() throws IOException, InterruptedException {
         return server.get("/api/v1/rules").findValuesAsText("lastError");
     }
 
     /** The current values of a query, without those that are not a number. */
-    List<Double> values(String query) throws IOException, InterruptedException {
+    public List<Double> values(String query) throws IOException, InterruptedException {
         return server.get("/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8))
                 .at("/data/result")
                 .valueStream()
