@@ -3433,6 +3433,142 @@ spec:
                         \ or managed-by"
                       rule: "self.all(k, !k.matches('^(omnisql[.]io/.*|app[.]kubernetes[.]io/(name|instance|component|managed-by)|(statefulset|apps|batch|pv)[.]kubernetes[.]io/.*|controller-revision-hash|pod-template-hash)$'))"
                 type: "object"
+              bootstrap:
+                description: "The data with which a new database begins. If missing:\
+                  \ none."
+                properties:
+                  fromBackup:
+                    description: "Restores all groups of another sharded database\
+                      \ to one restore point."
+                    properties:
+                      groups:
+                        default: []
+                        description: "Choices for single groups."
+                        items:
+                          properties:
+                            archive:
+                              description: "Id of the archive, or its beginning. Needed\
+                                \ if the location has several."
+                              pattern: "^[0-9a-f][0-9a-f_-]{0,62}$"
+                              type: "string"
+                            backup:
+                              description: "Id or name of the base backup to begin\
+                                \ with. If missing: the newest one before the restore\
+                                \ point."
+                              pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"
+                              type: "string"
+                            location:
+                              description: "Its location in the same store, if that\
+                                \ is not the folder group-N, as for a former firstGroup."
+                              maxLength: 500
+                              pattern: "^(s3|gs|azblob)://[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9_.=/-]*)?$"
+                              type: "string"
+                            number:
+                              description: "Number of the group."
+                              maximum: 64.0
+                              minimum: 1.0
+                              type: "integer"
+                          required:
+                          - "number"
+                          type: "object"
+                        maxItems: 64
+                        type: "array"
+                        x-kubernetes-list-map-keys:
+                        - "number"
+                        x-kubernetes-list-type: "map"
+                      identitySecretName:
+                        description: "Name of a Secret with the private key of encrypted\
+                          \ archives, in the key identity."
+                        pattern: "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$"
+                        type: "string"
+                      store:
+                        description: "The store in spec.template.backup of the source.\
+                          \ Group N is read from its folder group-N."
+                        properties:
+                          allowEgress:
+                            default: true
+                            description: "Whether the NetworkPolicies let the members\
+                              \ connect to the store's port at any address. If false,\
+                              \ list the store in networkPolicy.egress."
+                            type: "boolean"
+                          authoritySecretName:
+                            description: "Name of a Secret with the certificate authorities\
+                              \ of an S3 endpoint in the key ca.crt. Nodes load changes\
+                              \ without a restart. If missing: the public authorities."
+                            pattern: "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$"
+                            type: "string"
+                          credentialsSecretName:
+                            description: "Name of a Secret with AWS_ACCESS_KEY_ID\
+                              \ and AWS_SECRET_ACCESS_KEY, with GOOGLE_SERVICE_ACCOUNT_KEY,\
+                              \ or with AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY\
+                              \ or AZURE_STORAGE_SAS_TOKEN. Nodes load changes without\
+                              \ a restart."
+                            pattern: "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$"
+                            type: "string"
+                          endpoint:
+                            description: "URL of the store, if it is not the provider's\
+                              \ own."
+                            maxLength: 500
+                            type: "string"
+                            x-kubernetes-validations:
+                            - message: "endpoint must be an http:// or https:// URL\
+                                \ without credentials"
+                              rule: "self.matches('^https?://[A-Za-z0-9_.-]+(:[1-9][0-9]{0,4})?(/[A-Za-z0-9_./-]*)?$')\
+                                \ && (self.find(':[0-9]+') == '' || int(self.find(':[0-9]+').substring(1))\
+                                \ < 65536)"
+                          location:
+                            description: "s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or\
+                              \ azblob://CONTAINER/PREFIX. The bucket must exist."
+                            maxLength: 500
+                            type: "string"
+                            x-kubernetes-validations:
+                            - message: "location must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX\
+                                \ or azblob://CONTAINER/PREFIX, with letters, digits\
+                                \ and _.=/-"
+                              rule: "self.matches('^(s3|gs|azblob)://[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9_.=/-]*)?$')"
+                          region:
+                            description: "Region of an S3 bucket. If missing: us-east-1."
+                            pattern: "^[A-Za-z0-9_-]{1,63}$"
+                            type: "string"
+                          workloadIdentity:
+                            default: false
+                            description: "Whether the platform provides the credentials,\
+                              \ for the ServiceAccount of the cluster. See spec.serviceAccount."
+                            type: "boolean"
+                        required:
+                        - "location"
+                        type: "object"
+                        x-kubernetes-validations:
+                        - message: "set credentialsSecretName or workloadIdentity"
+                          rule: "has(self.credentialsSecretName) || self.workloadIdentity"
+                        - message: "Azure needs its account: set endpoint, or AZURE_STORAGE_ACCOUNT\
+                            \ in the Secret of credentialsSecretName"
+                          rule: "!self.location.startsWith('azblob:') || has(self.credentialsSecretName)\
+                            \ || has(self.endpoint)"
+                        - message: "authoritySecretName needs an s3:// location and\
+                            \ an https:// endpoint"
+                          rule: "!has(self.authoritySecretName) || (self.location.startsWith('s3:')\
+                            \ && has(self.endpoint) && self.endpoint.startsWith('https:'))"
+                      targetName:
+                        description: "The name that was given to omnisql.create_restore_point."
+                        maxLength: 63
+                        pattern: "^[A-Za-z0-9_]([A-Za-z0-9 ._:-]{0,61}[A-Za-z0-9_])?$"
+                        type: "string"
+                    required:
+                    - "store"
+                    - "targetName"
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "store.location has at most 490 characters: the folder\
+                        \ of each group is added"
+                      rule: "size(self.store.location) <= 490"
+                    - message: "targetName cannot be changed, because a group may\
+                        \ have reached it: delete the database with its volumes, and\
+                        \ create it again"
+                      rule: "self.targetName == oldSelf.targetName"
+                required:
+                - "fromBackup"
+                type: "object"
               firstGroup:
                 description: "An existing OmniSqlCluster that becomes group 1, with\
                   \ its data. It keeps its own spec, and needs the annotation omnisql.io/first-group-of\
@@ -5323,6 +5459,11 @@ spec:
             - message: "firstGroup cannot be changed"
               rule: "has(self.firstGroup) == has(oldSelf.firstGroup) && (!has(self.firstGroup)\
                 \ || self.firstGroup == oldSelf.firstGroup)"
+            - message: "set either bootstrap or firstGroup: a restore creates all\
+                \ groups"
+              rule: "!has(self.bootstrap) || !has(self.firstGroup)"
+            - message: "bootstrap cannot be added: restore into a new database"
+              rule: "!has(self.bootstrap) || has(oldSelf.bootstrap)"
           status:
             default:
               observedGeneration: -1

@@ -70,7 +70,7 @@ class ShardingIT {
         load.awaitProgress(5);
         Load.Outcome outcome = load.end();
 
-        String[] router = routerEnvironment(psql, database);
+        String[] router = database.environmentIn(psql);
         psql.queryWith("CALL omnisql.shard_table('written', 'what', '{2}')", router);
         assertThat(psql.queryWith(GROUPS_WITH_RANGES, router).lines()).containsExactly("1", "2");
         assertThat(psql.queryWith("SELECT what FROM written", router).lines())
@@ -79,16 +79,6 @@ class ShardingIT {
         psql.queryWith("INSERT INTO written VALUES ('1-later'), ('2-later')", router);
         assertThat(psql.queryWith("SELECT id FROM written", router).lines()).doesNotHaveDuplicates();
         assertThat(psql.refusalOf("DROP TABLE written")).contains("0A000");
-    }
-
-    /** The variables with which psql connects by the Secret of the sharded database. */
-    private static String[] routerEnvironment(PsqlPod psql, Installation database) {
-        psql.run("sh", "-c", "echo \"$0\" >/tmp/routers.crt", database.connection("ca.crt"));
-        return new String[] {
-            "PGHOST=" + database.connection("host"),
-            "PGPASSWORD=" + database.connection("password"),
-            "PGSSLROOTCERT=/tmp/routers.crt"
-        };
     }
 
     /** The sample, with one node in each group. */

@@ -377,6 +377,15 @@ public final class Installation implements AutoCloseable {
         return secret(cluster + "-app", key);
     }
 
+    /** The variables with which psql in this pod connects by the connection Secret. */
+    public String[] environmentIn(PsqlPod pod) {
+        String authorities = "/tmp/" + cluster + ".crt";
+        pod.run("sh", "-c", "echo \"$0\" >" + authorities, connection("ca.crt"));
+        return new String[] {
+            "PGHOST=" + connection("host"), "PGPASSWORD=" + connection("password"), "PGSSLROOTCERT=" + authorities
+        };
+    }
+
     private String secret(String name, String key) {
         String encoded = client.secrets()
                 .inNamespace(namespace)

@@ -39,6 +39,19 @@ public final class ShardedResource {
         resource().scale(groups);
     }
 
+    /** Deletes the resource, and does not wait. */
+    public void delete() {
+        resource().delete();
+    }
+
+    /** The fields of a condition. */
+    public Map<String, Object> condition(String type) {
+        return resource().require().<List<Map<String, Object>>>get("status", "conditions").stream()
+                .filter(condition -> type.equals(condition.get("type")))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Waits until the database is ready with its latest spec, and has this number of groups. */
     public void awaitReady(int groups) {
         Awaitility.await()
@@ -77,6 +90,7 @@ public final class ShardedResource {
         return client.pods()
                 .inNamespace(namespace)
                 .withLabel("app.kubernetes.io/name", "omnisql-router")
+                .withLabel("app.kubernetes.io/instance", name)
                 .list()
                 .getItems();
     }

@@ -23,6 +23,11 @@ public record BootstrapSpec(
 
         @JsonPropertyDescription("Copies databases of an existing PostgreSQL, once, as the first role.") @Nullable
         FromImport fromImport) {
+    /** The pattern of the id or name of a base backup. */
+    static final String BACKUP_NAME = "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$";
+
+    /** The pattern of the name of a restore point. */
+    static final String RESTORE_POINT = "^[A-Za-z0-9_]([A-Za-z0-9 ._:-]{0,61}[A-Za-z0-9_])?$";
 
     /** A restore. Without a target it goes to the end of the archive. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -55,7 +60,7 @@ public record BootstrapSpec(
             @Nullable
             String archive,
 
-            @Pattern("^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$")
+            @Pattern(BACKUP_NAME)
             @JsonPropertyDescription(
                     "Id or name of the base backup to begin with. If missing: the newest one before the target.")
             @Nullable
@@ -73,9 +78,7 @@ public record BootstrapSpec(
             @Min(1) @JsonPropertyDescription("Keeps the writes up to this index of the origin's log.") @Nullable
             Long targetIndex,
 
-            @Pattern("^[A-Za-z0-9_]([A-Za-z0-9 ._:-]{0,61}[A-Za-z0-9_])?$")
-            @JsonPropertyDescription("Keeps what happened before this restore point.")
-            @Nullable
+            @Pattern(RESTORE_POINT) @JsonPropertyDescription("Keeps what happened before this restore point.") @Nullable
             String targetName,
 
             @JsonPropertyDescription(

@@ -82,22 +82,14 @@ public record GroupTemplate(
                 podUser,
                 monitoring,
                 logging,
-                backup == null ? null : inFolder(backup, "group-" + number),
+                backup == null ? null : ofGroup(backup, number),
                 serviceAccount,
                 podMetadata);
     }
 
-    private static BackupSpec inFolder(BackupSpec backup, String folder) {
-        var store = backup.store();
+    private static BackupSpec ofGroup(BackupSpec backup, int number) {
         return new BackupSpec(
-                new StoreSpec(
-                        store.location().replaceFirst("/*$", "/" + folder),
-                        store.endpoint(),
-                        store.authoritySecretName(),
-                        store.region(),
-                        store.credentialsSecretName(),
-                        store.workloadIdentity(),
-                        store.allowEgress()),
+                backup.store().ofGroup(number),
                 backup.schedule(),
                 backup.retention(),
                 backup.verificationSchedule(),

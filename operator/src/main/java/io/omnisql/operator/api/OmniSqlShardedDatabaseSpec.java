@@ -30,6 +30,12 @@ import org.jspecify.annotations.Nullable;
         value =
                 "has(self.firstGroup) == has(oldSelf.firstGroup) && (!has(self.firstGroup) || self.firstGroup == oldSelf.firstGroup)",
         message = "firstGroup cannot be changed")
+@ValidationRule(
+        value = "!has(self.bootstrap) || !has(self.firstGroup)",
+        message = "set either bootstrap or firstGroup: a restore creates all groups")
+@ValidationRule(
+        value = "!has(self.bootstrap) || has(oldSelf.bootstrap)",
+        message = "bootstrap cannot be added: restore into a new database")
 public record OmniSqlShardedDatabaseSpec(
         @SpecReplicas
         @Default("2")
@@ -45,6 +51,11 @@ public record OmniSqlShardedDatabaseSpec(
                 "An existing OmniSqlCluster that becomes group 1, with its data. It keeps its own spec, and needs the annotation omnisql.io/first-group-of with the name of this database.")
         @Nullable
         String firstGroup,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @JsonPropertyDescription("The data with which a new database begins. If missing: none.")
+        @Nullable
+        ShardedBootstrapSpec bootstrap,
 
         @Required
         @JsonPropertyDescription("The cluster of each group. The routers also use its images, podUser and scheduling.")

@@ -26,7 +26,7 @@ public record StoreSpec(
         @Required
         @Size(max = 500)
         @ValidationRule(
-                value = "self.matches('^(s3|gs|azblob)://[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9_.=/-]*)?$')",
+                value = "self.matches('" + LOCATION + "')",
                 message =
                         "location must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or azblob://CONTAINER/PREFIX, with letters, digits and _.=/-")
         @JsonPropertyDescription(
@@ -75,6 +75,9 @@ public record StoreSpec(
     /** The pattern of the name of a Secret. */
     static final String SECRET_NAME = "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$";
 
+    /** The pattern of a location. */
+    static final String LOCATION = "^(s3|gs|azblob)://[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9_.=/-]*)?$";
+
     /** The provider of a store. */
     public enum Provider {
         /** Amazon S3, or a server with its API. */
@@ -83,6 +86,17 @@ public record StoreSpec(
         GOOGLE,
         /** Azure Blob Storage. */
         AZURE
+    }
+
+    /** The folder for one group of a sharded database. */
+    StoreSpec ofGroup(int number) {
+        return at(location.replaceFirst("/*$", "/group-" + number));
+    }
+
+    /** Another location, with the same access. */
+    StoreSpec at(String other) {
+        return new StoreSpec(
+                other, endpoint, authoritySecretName, region, credentialsSecretName, workloadIdentity, allowEgress);
     }
 
     /** The provider that the location names. */

@@ -34,11 +34,13 @@ import io.omnisql.operator.dependent.desired.DesiredRouters;
 import io.omnisql.operator.dependent.desired.Names;
 import io.omnisql.operator.dependent.desired.Ports;
 import io.omnisql.operator.dependent.desired.ShardedNames;
+import io.omnisql.operator.dependent.monitoring.MonitoringObjects;
 import io.omnisql.operator.dependent.secret.ConnectionSecret;
 import io.omnisql.operator.dependent.sharding.AdoptedCluster;
 import io.omnisql.operator.dependent.sharding.GroupCluster;
 import io.omnisql.operator.dependent.sharding.RouterObjects;
 import io.omnisql.operator.plan.sharding.GroupPlan;
+import io.omnisql.operator.plan.sharding.RestorePlan;
 import io.omnisql.operator.plan.sharding.ShardingStatus;
 import io.omnisql.operator.plan.sharding.ShardingView;
 import io.omnisql.operator.plan.status.NameConflict;
@@ -70,6 +72,10 @@ import org.jspecify.annotations.Nullable;
         maxReconciliationInterval = @MaxReconciliationInterval(interval = 30, timeUnit = TimeUnit.SECONDS))
 @GradualRetry(maxAttempts = Integer.MAX_VALUE, initialInterval = 2000, intervalMultiplier = 1.5, maxInterval = 30_000)
 public class OmniSqlShardedDatabaseReconciler implements Reconciler<OmniSqlShardedDatabase> {
+    /** Unlike a cluster, the database does not continue on them: some groups could have the restore point, and others later data. */
+    private static final String VOLUMES_EXIST =
+            "a restore needs new volumes. Restore under another name, delete these claims, or remove spec.bootstrap to continue on them: ";
+
     private final ReconcilerParts parts;
     private final ShardingParts sharding;
 
@@ -115,6 +121,20 @@ public class OmniSqlShardedDatabaseReconciler implements Reconciler<OmniSqlShard
             DesiredRouters.Credentials credentials,
             Context<OmniSqlShardedDatabase> context) {
         var view = view(database, clusters, credentials);
+        var left = database.getSpec().bootstrap() != null && RestorePlan.restoresNewGroups(view)
+                ? sharding.groups.leftClaims(database, clusters.keySet())
+                : List.<String>of();
+        return left.isEmpty()
+                ? reconcileObjects(database, clusters, credentials, view, context)
+                : report(database, status(database).failed("VolumesExist", VOLUMES_EXIST + String.join(", ", left)));
+    }
+
+    private UpdateControl<OmniSqlShardedDatabase> reconcileObjects(
+            OmniSqlShardedDatabase database,
+            Map<Integer, OmniSqlCluster> clusters,
+            DesiredRouters.Credentials credentials,
+            ShardingView view,
+            Context<OmniSqlShardedDatabase> context) {
         var certificates = sharding.certificates.observe(CertificateHolder.of(database));
         var desired = desired(database, view, credentials, certificates);
         var refusals = new Refusals();
@@ -143,7 +163,8 @@ public class OmniSqlShardedDatabaseReconciler implements Reconciler<OmniSqlShard
         var connection =
                 new Connection(names.host(names.cluster()), Ports.SQL, ConnectionSecret.DATABASE, names.connection());
         boolean changed = applied.changed() || results.contains(new Result.Changing());
-        var observed = status(database).of(view, certificates.status(), connection, changed);
+        var monitoring = sharding.monitoring.apply(MonitoringObjects.wanted(desired), context);
+        var observed = status(database).of(view, certificates.status(), monitoring, connection, changed);
         return report(
                 database,
                 refusals.summary()
@@ -177,7 +198,10 @@ public class OmniSqlShardedDatabaseReconciler implements Reconciler<OmniSqlShard
                 credentials,
                 parts.certificates().after(CertificateHolder.of(database), certificates),
                 new DesiredRouters.Groups(
-                        offered, GroupPlan.retired(view), sharding.groups.authorities(database, offered)),
+                        offered,
+                        GroupPlan.retired(view),
+                        sharding.groups.authorities(database, offered),
+                        RestorePlan.restoresNewGroups(view)),
                 GroupPlan.hasRouters(view));
     }
 

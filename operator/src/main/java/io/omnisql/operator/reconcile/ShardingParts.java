@@ -3,6 +3,7 @@ package io.omnisql.operator.reconcile;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.omnisql.operator.reconcile.certificate.CertificateObserver;
 import io.omnisql.operator.reconcile.kubernetes.ClientRetries;
+import io.omnisql.operator.reconcile.kubernetes.MonitoringApplier;
 import io.omnisql.operator.reconcile.observe.CredentialsGenerator;
 import io.omnisql.operator.reconcile.sharding.GroupClusters;
 import io.omnisql.operator.reconcile.sharding.RouterObserver;
@@ -14,12 +15,14 @@ public final class ShardingParts {
     final CertificateObserver certificates;
     final RouterObserver routers;
     final GroupClusters groups;
+    final MonitoringApplier monitoring;
 
     private ShardingParts(KubernetesClient client, int adminPort, Clock clock) {
         this.credentials = new CredentialsGenerator(client);
         this.certificates = new CertificateObserver(client, clock);
         this.routers = new RouterObserver(client, adminPort, clock);
         this.groups = new GroupClusters(ClientRetries.limited(client));
+        this.monitoring = new MonitoringApplier(ClientRetries.limited(client), clock);
     }
 
     /** Creates the components. They ask routers at this port. */

@@ -9,6 +9,7 @@ import io.omnisql.operator.api.Condition;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.dependent.ClusterObjects;
 import io.omnisql.operator.dependent.desired.Names;
+import io.omnisql.operator.dependent.monitoring.MonitoringObjects;
 import io.omnisql.operator.plan.model.Action;
 import io.omnisql.operator.plan.status.Monitoring;
 import io.omnisql.operator.plan.status.NameConflict;
@@ -82,7 +83,8 @@ final class StepExecutor {
                     : new Action.Await(Action.Subject.NAMES, NameConflict.message(applied.foreign()));
             return StepOutcome.unchanged(wait, wait.why(), applied.foreign(), refusals);
         }
-        return execute(planned, applied, monitoring.apply(desired, context), context, refusals);
+        return execute(
+                planned, applied, monitoring.apply(MonitoringObjects.wanted(desired), context), context, refusals);
     }
 
     private StepOutcome execute(

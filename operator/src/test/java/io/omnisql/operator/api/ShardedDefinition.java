@@ -25,6 +25,7 @@ public final class ShardedDefinition {
         template.getXKubernetesValidations().add(ParameterRules.sharedBuffers(false));
         template.getXKubernetesValidations().add(ParameterRules.noSessionDefaults());
         at(schema, "spec", "networkPolicy", "clients").setMaxItems(32L);
+        ClusterDefinition.keyed(at(schema, "spec", "bootstrap", "fromBackup", "groups"), "number");
         ClusterDefinition.boundMetadata(at(schema, "spec", "appSecretMetadata"));
         ExposureRules.restrictService(at(schema, "spec", "service"));
         ExposureRules.restrictCertifiedNames(at(schema, "spec", "tls"));

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +36,8 @@ class MonitoringTest {
     @AfterEach
     void stop() {
         operator.close();
-        definitions.forEach(definition -> client.resource(definition).delete());
+        definitions.forEach(definition ->
+                client.resource(definition).withTimeout(1, TimeUnit.MINUTES).delete());
     }
 
     /** Installs the definitions of the Prometheus operator's kinds, without a schema. */
@@ -64,9 +66,35 @@ class MonitoringTest {
     }
 
     private Resource<GenericKubernetesResource> object(String kind) {
+        return object(kind, operator.namespace(), "db-nodes");
+    }
+
+    private Resource<GenericKubernetesResource> object(String kind, String namespace, String name) {
         return client.genericKubernetesResources(MonitoringObjects.API, kind)
-                .inNamespace(operator.namespace())
-                .withName("db-nodes");
+                .inNamespace(namespace)
+                .withName(name);
+    }
+
+    @Test
+    void routersGetAMonitorAndTheirAlertsWhileTheTemplateAsksForThem() throws IOException {
+        installPrometheusOperator();
+        try (var sharding = new RunningSharding(client)) {
+            sharding.createDatabase("monitoring: {podMonitor: {enabled: true}, prometheusRule: {enabled: true}}", "");
+
+            RunningSharding.eventually(() ->
+                    assertThat(sharding.condition(Condition.MONITORED).reason()).isEqualTo("InPlace"));
+            var monitor = object("PodMonitor", sharding.names().namespace(), "db-routers");
+            var rules = object("PrometheusRule", sharding.names().namespace(), "db-routers");
+            assertThat(monitor.require().<Object>get("spec", "selector", "matchLabels"))
+                    .isEqualTo(sharding.names().selector());
+            assertThat(Serialization.asJson(rules.require()))
+                    .contains("OmniSqlGroupDown")
+                    .doesNotContain("OmniSqlNoLeader");
+
+            MergePatch.apply(sharding.database(), "{\"spec\": {\"template\": {\"monitoring\": null}}}");
+
+            await().atMost(RunningOperator.TIMEOUT).until(() -> monitor.get() == null && rules.get() == null);
+        }
     }
 
     @Test

@@ -37,13 +37,14 @@ public record DesiredRouters(
     }
 
     /**
-     * What the routers are told about the groups.
+     * What the routers are told about the groups, and how a new one begins.
      *
      * @param offered the groups whose addresses they get
      * @param retired the groups that they empty
      * @param authorities the certificate authorities of the offered groups, in PEM
+     * @param restoresNew a cluster that is created now begins with the backup of the spec, if that has one
      */
-    public record Groups(List<Integer> offered, List<Integer> retired, String authorities) {}
+    public record Groups(List<Integer> offered, List<Integer> retired, String authorities, boolean restoresNew) {}
 
     /** The spec of the database. */
     public OmniSqlShardedDatabaseSpec spec() {

@@ -2,9 +2,11 @@ package io.omnisql.operator.dependent.monitoring;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.omnisql.operator.api.BootstrapSpec;
 import io.omnisql.operator.api.MonitoringSpec;
+import io.omnisql.operator.dependent.desired.DesiredRouters;
 import io.omnisql.operator.dependent.desired.DesiredState;
 import io.omnisql.operator.dependent.desired.Names;
 import io.omnisql.operator.dependent.node.QueryExporter;
@@ -29,6 +31,37 @@ public final class MonitoringObjects {
 
     private MonitoringObjects() {}
 
+    /**
+     * The objects of a cluster, or of the routers of a sharded database.
+     *
+     * @param name that of every object
+     * @param kinds those that the spec asks for
+     */
+    public record Wanted(String name, List<String> kinds, List<GenericKubernetesResource> objects) {}
+
+    /** For a cluster. */
+    public static Wanted wanted(DesiredState desired) {
+        return new Wanted(desired.names().monitoring(), kindsFor(desired.spec().monitoring()), of(desired));
+    }
+
+    /** For routers. The clusters of their groups have objects of their own. */
+    public static Wanted wanted(DesiredRouters desired) {
+        var names = desired.names();
+        var asked = desired.template().monitoring();
+        var metadata = desired.owned(names.routers());
+        var monitor = podMonitorSpec(Map.of("matchLabels", names.selector()), List.of(adminEndpoint()));
+        var rules = Map.<String, Object>of("groups", AlertRules.ofRouters(names.shared()));
+        var kinds = kindsFor(asked);
+        return new Wanted(
+                names.routers(),
+                kinds,
+                Stream.of(
+                                resource(metadata, POD_MONITOR, asked.podMonitor(), monitor),
+                                resource(metadata, PROMETHEUS_RULE, asked.prometheusRule(), rules))
+                        .filter(object -> kinds.contains(object.getKind()))
+                        .toList());
+    }
+
     /** The objects that must exist. A hibernating cluster gets no alert rules, because it has no leader on purpose. */
     public static List<GenericKubernetesResource> of(DesiredState desired) {
         var wanted = desired.spec().monitoring();
@@ -39,8 +72,7 @@ public final class MonitoringObjects {
                 .toList();
     }
 
-    /** Kinds that the spec asks for. */
-    public static List<String> kindsFor(MonitoringSpec wanted) {
+    private static List<String> kindsFor(MonitoringSpec wanted) {
         return KINDS.stream()
                 .filter(kind -> kind.equals(POD_MONITOR)
                         ? wanted.podMonitor().enabled()
@@ -52,27 +84,40 @@ public final class MonitoringObjects {
      * Alerts and dashboards use the labels job and instance. The job has the same name as in compose.yaml. The instance is the name of
      * the pod, because its address changes.
      */
-    private static GenericKubernetesResource podMonitor(DesiredState desired) {
-        var instance = sorted(Map.of(
-                "sourceLabels", List.of("__meta_kubernetes_pod_name"), "targetLabel", "instance", "action", "replace"));
-        var endpoint = sorted(
-                Map.of("port", "admin", "path", "/q/metrics", "interval", "15s", "relabelings", List.of(instance)));
-        if (desired.encrypted()) {
-            endpoint.put("scheme", "https");
-            endpoint.put("tlsConfig", tlsOf(desired.names()));
-        }
-        var spec = sorted(Map.of(
+    private static Map<String, Object> podMonitorSpec(
+            Map<String, Object> selector, List<Map<String, Object>> endpoints) {
+        return sorted(Map.of(
                 "selector",
-                selector(desired),
+                selector,
                 "jobLabel",
                 Names.SOFTWARE,
                 "podTargetLabels",
                 List.of(Names.INSTANCE),
                 "podMetricsEndpoints",
-                desired.hasQueries()
-                        ? List.of(endpoint, queries(desired.names(), endpoint, instance))
-                        : List.of(endpoint)));
-        return resource(desired, POD_MONITOR, desired.spec().monitoring().podMonitor(), spec);
+                endpoints));
+    }
+
+    private static Map<String, Object> adminEndpoint() {
+        return sorted(
+                Map.of("port", "admin", "path", "/q/metrics", "interval", "15s", "relabelings", List.of(instance())));
+    }
+
+    private static Map<String, Object> instance() {
+        return sorted(Map.of(
+                "sourceLabels", List.of("__meta_kubernetes_pod_name"), "targetLabel", "instance", "action", "replace"));
+    }
+
+    private static GenericKubernetesResource podMonitor(DesiredState desired) {
+        var endpoint = adminEndpoint();
+        if (desired.encrypted()) {
+            endpoint.put("scheme", "https");
+            endpoint.put("tlsConfig", tlsOf(desired.names()));
+        }
+        var spec = podMonitorSpec(
+                selector(desired),
+                desired.hasQueries() ? List.of(endpoint, queries(desired.names(), endpoint)) : List.of(endpoint));
+        return resource(
+                metadata(desired), POD_MONITOR, desired.spec().monitoring().podMonitor(), spec);
     }
 
     /** Gateways have another name of the software, and so another job. */
@@ -88,7 +133,7 @@ public final class MonitoringObjects {
     }
 
     /** The endpoint for metrics from queries. It has its own job, so that a slow query raises no alert about a node. */
-    private static Map<String, Object> queries(Names names, Map<String, Object> node, Map<String, Object> instance) {
+    private static Map<String, Object> queries(Names names, Map<String, Object> node) {
         var job = sorted(Map.of("targetLabel", "job", "replacement", "omnisql-queries", "action", "replace"));
         var username = sorted(Map.of("name", names.queries(), "key", QueryExporter.SCRAPE_USERNAME));
         var password = sorted(Map.of("name", names.queries(), "key", QueryExporter.SCRAPE_PASSWORD));
@@ -96,7 +141,7 @@ public final class MonitoringObjects {
         endpoint.put("port", QueryExporter.NAME);
         endpoint.put("path", "/metrics");
         endpoint.put("interval", "30s");
-        endpoint.put("relabelings", List.of(instance, job));
+        endpoint.put("relabelings", List.of(instance(), job));
         endpoint.put("basicAuth", sorted(Map.of("username", username, "password", password)));
         return endpoint;
     }
@@ -116,12 +161,16 @@ public final class MonitoringObjects {
         boolean isStandby = BootstrapSpec.Standby.of(desired.spec()).isPresent() && !desired.initialized();
         var groups = isStandby ? AlertRules.ofStandby(desired.names()) : AlertRules.of(desired.names());
         var spec = Map.<String, Object>of("groups", groups);
-        return resource(desired, PROMETHEUS_RULE, desired.spec().monitoring().prometheusRule(), spec);
+        return resource(
+                metadata(desired), PROMETHEUS_RULE, desired.spec().monitoring().prometheusRule(), spec);
+    }
+
+    private static ObjectMeta metadata(DesiredState desired) {
+        return desired.owned(desired.names().monitoring());
     }
 
     private static GenericKubernetesResource resource(
-            DesiredState desired, String kind, MonitoringSpec.Item item, Map<String, Object> spec) {
-        var metadata = desired.owned(desired.names().monitoring());
+            ObjectMeta metadata, String kind, MonitoringSpec.Item item, Map<String, Object> spec) {
         return new GenericKubernetesResourceBuilder()
                 .withApiVersion(API)
                 .withKind(kind)

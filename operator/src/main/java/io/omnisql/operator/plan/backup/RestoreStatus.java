@@ -12,7 +12,9 @@ public final class RestoreStatus {
     /** Reason of conditions, and phase, while the restore runs or waits for the pods. */
     public static final String RESTORING = "Restoring";
 
-    private static final String FAILED = "RestoreFailed";
+    /** Reason of conditions, and phase, after a restore has failed. */
+    public static final String FAILED = "RestoreFailed";
+
     private static final Pattern SETTING = Pattern.compile("omnisql\\.restore\\.(archive|backup)\\b");
 
     private RestoreStatus() {}

@@ -36,15 +36,16 @@ public final class GroupPlan {
         boolean isWanted = number <= view.wanted();
         return switch (group.stage()) {
             case Starting -> {
-                if (view.allReport(number, State::isMember)) { // Its volumes were kept.
+                boolean hasData = !RestorePlan.withholds(view, number);
+                if (hasData && hasJoined(view, number)) { // Its volumes were kept, or it was restored.
                     yield Member;
                 }
                 if (isWanted) {
-                    yield group.ready() ? Joining : Starting;
+                    yield hasData && group.ready() ? Joining : Starting;
                 }
                 yield view.allReport(number, state -> !state.isMember()) ? Removed : Starting;
             }
-            case Joining -> view.allReport(number, State::isMember) ? Member : Joining;
+            case Joining -> hasJoined(view, number) ? Member : Joining;
             case Member ->
                 !isWanted || view.allReport(number, state -> state == State.DRAINING || state == State.REMOVED)
                         ? Leaving
@@ -54,9 +55,14 @@ public final class GroupPlan {
         };
     }
 
+    private static boolean hasJoined(ShardingView view, int number) {
+        return view.allReport(number, State::isMember) && !RestorePlan.lacksRestoredGroup(view);
+    }
+
     /** The groups whose addresses the routers get. It follows the stored stages, so no router learns of a group before that is recorded. */
     public static List<Integer> offered(ShardingView view) {
-        return Stream.of(Stream.of(1), view.in(Joining, Member, Leaving), view.members())
+        var reported = view.members().filter(number -> !RestorePlan.withholds(view, number));
+        return Stream.of(Stream.of(1), view.in(Joining, Member, Leaving), reported)
                 .flatMap(numbers -> numbers)
                 .distinct()
                 .sorted()

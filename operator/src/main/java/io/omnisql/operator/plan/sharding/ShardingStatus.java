@@ -11,6 +11,8 @@ import io.omnisql.operator.plan.model.Conditions;
 import io.omnisql.operator.plan.model.Member;
 import io.omnisql.operator.plan.sharding.RouterReport.State;
 import io.omnisql.operator.plan.status.FailureStatus;
+import io.omnisql.operator.plan.status.Monitoring;
+import io.omnisql.operator.plan.status.MonitoringStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,16 +43,37 @@ public record ShardingStatus(
      * @param changed objects were changed after the observation
      */
     public OmniSqlShardedDatabaseStatus of(
-            ShardingView view, CertificateStatus certificate, Connection connection, boolean changed) {
+            ShardingView view,
+            CertificateStatus certificate,
+            Monitoring monitoring,
+            Connection connection,
+            boolean changed) {
+        var restoring = restoring(view);
         var wait = certificate.lacking()
                 ? Optional.of(new Wait(WAITING, certificate.message()))
-                : wait(view)
+                : restoring
+                        .or(() -> wait(view))
                         .or(() -> Optional.of(new Wait(WAITING, "objects were changed"))
                                 .filter(any -> changed));
         var routers = view.routers();
-        String phase = routers == null || view.groups().values().stream().allMatch(ShardingStatus::isNew)
-                ? CREATING
-                : wait.map(Wait::phase).orElse(RUNNING);
+        boolean isNew = routers == null || view.groups().values().stream().allMatch(ShardingStatus::isNew);
+        String phase =
+                isNew && restoring.isEmpty() ? CREATING : wait.map(Wait::phase).orElse(RUNNING);
+        var conditions = new ArrayList<>(List.of(
+                condition(
+                        Condition.READY,
+                        wait.isEmpty() ? Condition.TRUE : Condition.FALSE,
+                        phase,
+                        wait.map(Wait::message).orElse("all groups and routers are ready")),
+                available(view),
+                condition(
+                        Condition.CERTIFICATES_VALID,
+                        certificate.status(),
+                        certificate.reason(),
+                        certificate.message()),
+                condition(Condition.RECONCILED, Condition.TRUE, "Reconciled", "the last run succeeded")));
+        restored(restoring).ifPresent(conditions::add);
+        MonitoringStatus.condition(monitoring, this::condition).ifPresent(conditions::add);
         var groups = view.groups().entrySet().stream()
                 .map(group -> group(view, group.getKey(), group.getValue()))
                 .sorted(Comparator.comparingInt(GroupStatus::number))
@@ -66,19 +89,25 @@ public record ShardingStatus(
                 (routers == null ? 0 : routers.ready()) + "/" + spec.routers().replicas(),
                 groups,
                 connection,
-                List.of(
-                        condition(
-                                Condition.READY,
-                                wait.isEmpty() ? Condition.TRUE : Condition.FALSE,
-                                phase,
-                                wait.map(Wait::message).orElse("all groups and routers are ready")),
-                        available(view),
-                        condition(
-                                Condition.CERTIFICATES_VALID,
-                                certificate.status(),
-                                certificate.reason(),
-                                certificate.message()),
-                        condition(Condition.RECONCILED, Condition.TRUE, "Reconciled", "the last run succeeded")));
+                conditions);
+    }
+
+    private Optional<Wait> restoring(ShardingView view) {
+        return Optional.ofNullable(spec.bootstrap())
+                .flatMap(_ -> RestorePlan.obstacle(view))
+                .map(obstacle -> new Wait(obstacle.reason(), obstacle.message()));
+    }
+
+    private Optional<Condition> restored(Optional<Wait> restoring) {
+        return Optional.ofNullable(spec.bootstrap())
+                .map(bootstrap -> restoring
+                        .map(wait -> condition(Condition.RESTORED, Condition.FALSE, wait.phase, wait.message))
+                        .orElseGet(() -> condition(
+                                Condition.RESTORED,
+                                Condition.TRUE,
+                                "Restored",
+                                "the database began at the restore point "
+                                        + bootstrap.fromBackup().targetName())));
     }
 
     /** The previous status after a reconciliation that has failed. */
@@ -90,7 +119,8 @@ public record ShardingStatus(
 
     /** The observed status after a reconciliation in which Kubernetes has refused a step. */
     public OmniSqlShardedDatabaseStatus refused(OmniSqlShardedDatabaseStatus observed, String reason, String message) {
-        var others = Stream.of(Condition.AVAILABLE, Condition.CERTIFICATES_VALID)
+        var others = Stream.of(
+                        Condition.AVAILABLE, Condition.CERTIFICATES_VALID, Condition.RESTORED, Condition.MONITORED)
                 .flatMap(type -> observed.condition(type).stream());
         return blocked(observed, others, reason, message);
     }

@@ -29,7 +29,12 @@ public record ShardingView(
      *
      * @param ready it is ready with its current spec
      */
-    public record Group(GroupStage stage, boolean ready) {}
+    public record Group(GroupStage stage, boolean ready, GroupRestore restore) {
+        /** One that does not begin with a backup. */
+        public Group(GroupStage stage, boolean ready) {
+            this(stage, ready, new GroupRestore.None());
+        }
+    }
 
     /**
      * The Deployment of the routers.

@@ -14,35 +14,43 @@ public final class MonitoringStatus {
 
     private MonitoringStatus() {}
 
+    /** Creates a condition with the time of its last change. */
+    public interface Dating {
+        /** The condition with these fields. */
+        Condition of(String type, String status, String reason, String message);
+    }
+
     /** The status with the condition added. */
     public static OmniSqlClusterStatus in(OmniSqlClusterStatus status, Monitoring monitoring, StatusContext context) {
+        Dating dating = (type, value, reason, message) -> Conditions.dated(context, type, value, reason, message);
         List<Condition> conditions = Stream.concat(
-                        status.conditionsOrNone().stream(), condition(monitoring, context).stream())
+                        status.conditionsOrNone().stream(), condition(monitoring, dating).stream())
                 .toList();
         return status.withConditions(conditions);
     }
 
-    private static Optional<Condition> condition(Monitoring monitoring, StatusContext context) {
+    /** The condition; empty if the spec asks for no object. */
+    public static Optional<Condition> condition(Monitoring monitoring, Dating dating) {
         return switch (monitoring) {
             case Monitoring.NotWanted _ -> Optional.empty();
             case Monitoring.InPlace _ ->
-                Optional.of(dated(context, Condition.TRUE, "InPlace", "the objects for the Prometheus operator exist"));
+                Optional.of(dating.of(
+                        Condition.MONITORED,
+                        Condition.TRUE,
+                        "InPlace",
+                        "the objects for the Prometheus operator exist"));
             case Monitoring.Unknown unknown ->
-                Optional.of(dated(
-                        context,
+                Optional.of(dating.of(
+                        Condition.MONITORED,
                         Condition.FALSE,
                         "NoPrometheusOperator",
                         "the API server does not know " + String.join(", ", unknown.kinds())));
             case Monitoring.Refused refused ->
-                Optional.of(dated(context, Condition.FALSE, "Refused", cut(refused.why())));
+                Optional.of(dating.of(Condition.MONITORED, Condition.FALSE, "Refused", cut(refused.why())));
         };
     }
 
     private static String cut(String message) {
         return message.length() <= MESSAGE_LENGTH_MAX ? message : message.substring(0, MESSAGE_LENGTH_MAX);
-    }
-
-    private static Condition dated(StatusContext context, String status, String reason, String message) {
-        return Conditions.dated(context, Condition.MONITORED, status, reason, message);
     }
 }

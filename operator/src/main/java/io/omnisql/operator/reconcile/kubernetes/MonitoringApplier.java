@@ -2,14 +2,11 @@ package io.omnisql.operator.reconcile.kubernetes;
 
 import io.fabric8.kubernetes.api.model.APIResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.dsl.Resource;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.processing.dependent.kubernetes.SSABasedGenericKubernetesResourceMatcher;
-import io.omnisql.operator.api.OmniSqlCluster;
-import io.omnisql.operator.dependent.desired.DesiredState;
-import io.omnisql.operator.dependent.desired.Names;
 import io.omnisql.operator.dependent.monitoring.MonitoringObjects;
 import io.omnisql.operator.plan.status.Monitoring;
 import io.omnisql.operator.plan.status.NameConflict;
@@ -41,18 +38,16 @@ public final class MonitoringApplier {
     private record Kinds(List<String> known, Instant at) {}
 
     /** Applies changed objects and deletes those that are no longer wanted. */
-    public Monitoring apply(DesiredState desired, Context<OmniSqlCluster> context) {
-        var cluster = desired.cluster();
-        var asked = MonitoringObjects.kindsFor(cluster.getSpec().monitoring());
+    public Monitoring apply(MonitoringObjects.Wanted wanted, Context<? extends HasMetadata> context) {
+        var asked = wanted.kinds();
         try {
             var known = known();
-            var wanted = MonitoringObjects.of(desired);
             List<String> foreign = new ArrayList<>();
             for (String kind : known) {
-                var object = wanted.stream()
+                var object = wanted.objects().stream()
                         .filter(found -> found.getKind().equals(kind))
                         .findFirst();
-                keep(kind, object, context).ifPresent(foreign::add);
+                keep(kind, wanted.name(), object, context).ifPresent(foreign::add);
             }
             if (!foreign.isEmpty()) {
                 return new Monitoring.Refused(NameConflict.message(foreign));
@@ -71,15 +66,20 @@ public final class MonitoringApplier {
 
     /** Applies or deletes the object of this kind. If a foreign object has its name, returns the kind and name of that object. */
     private Optional<String> keep(
-            String kind, Optional<GenericKubernetesResource> wanted, Context<OmniSqlCluster> context) {
-        var cluster = context.getPrimaryResource();
-        var existing = existing(kind, Names.of(cluster));
+            String kind,
+            String name,
+            Optional<GenericKubernetesResource> wanted,
+            Context<? extends HasMetadata> context) {
+        var owner = context.getPrimaryResource();
+        var existing = client.genericKubernetesResources(MonitoringObjects.API, kind)
+                .inNamespace(owner.getMetadata().getNamespace())
+                .withName(name);
         if (wanted.isEmpty()) {
-            Ownership.deleteOwn(client, existing, cluster);
+            Ownership.deleteOwn(client, existing, owner);
             return Optional.empty();
         }
         var found = existing.get();
-        if (found != null && !Ownership.isOwn(found, cluster)) {
+        if (found != null && !Ownership.isOwn(found, owner)) {
             return Optional.of("%s %s".formatted(kind, found.getMetadata().getName()));
         }
         if (found == null || !matches(found, wanted.get(), context)) {
@@ -92,14 +92,8 @@ public final class MonitoringApplier {
         return Optional.empty();
     }
 
-    private Resource<GenericKubernetesResource> existing(String kind, Names names) {
-        return client.genericKubernetesResources(MonitoringObjects.API, kind)
-                .inNamespace(names.namespace())
-                .withName(names.monitoring());
-    }
-
     private static boolean matches(
-            GenericKubernetesResource found, GenericKubernetesResource wanted, Context<OmniSqlCluster> context) {
+            GenericKubernetesResource found, GenericKubernetesResource wanted, Context<?> context) {
         return SSABasedGenericKubernetesResourceMatcher.<GenericKubernetesResource>getInstance()
                 .matches(found, wanted, context);
     }

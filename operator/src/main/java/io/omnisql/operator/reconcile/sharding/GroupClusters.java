@@ -16,6 +16,7 @@ import io.omnisql.operator.dependent.secret.CertificateSecret;
 import io.omnisql.operator.dependent.secret.ConnectionSecret;
 import io.omnisql.operator.dependent.sharding.AdoptedCluster;
 import io.omnisql.operator.dependent.sharding.GroupCluster;
+import io.omnisql.operator.plan.sharding.GroupRestore;
 import io.omnisql.operator.plan.sharding.ShardingView;
 import io.omnisql.operator.reconcile.kubernetes.GuardedApply;
 import io.omnisql.operator.reconcile.kubernetes.Ownership;
@@ -23,6 +24,7 @@ import io.omnisql.operator.reconcile.kubernetes.SecretText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -46,12 +48,9 @@ public final class GroupClusters {
                 .inNamespace(names.namespace())
                 .withLabel(Names.INSTANCE, names.database());
         for (OmniSqlCluster cluster : labelled.list().getItems()) {
-            String name = cluster.getMetadata().getName();
-            NUMBER.matcher(name)
-                    .results()
-                    .map(found -> Integer.parseInt(found.group(1)))
-                    .filter(number -> names.group(number).cluster().equals(name) && Ownership.isOwn(cluster, database))
-                    .forEach(number -> clusters.put(number, cluster));
+            numberOf(cluster.getMetadata().getName(), names)
+                    .filter(_ -> Ownership.isOwn(cluster, database))
+                    .ifPresent(number -> clusters.put(number, cluster));
         }
         if (names.firstGroup() != null) {
             clusters.computeIfAbsent(
@@ -64,11 +63,43 @@ public final class GroupClusters {
         return clusters;
     }
 
+    private static Optional<Integer> numberOf(String cluster, ShardedNames names) {
+        return NUMBER.matcher(cluster)
+                .results()
+                .map(found -> Integer.parseInt(found.group(1)))
+                .filter(number -> names.group(number).cluster().equals(cluster))
+                .findFirst();
+    }
+
     /** The state of a group, for the planner. */
     public static ShardingView.Group view(OmniSqlCluster cluster) {
         return new ShardingView.Group(
                 GroupCluster.stageOf(cluster),
-                isObserved(cluster) && cluster.getStatus().holds(Condition.READY));
+                isObserved(cluster) && cluster.getStatus().holds(Condition.READY),
+                GroupCluster.hasRestore(cluster)
+                        ? GroupRestore.of(Optional.ofNullable(cluster.getStatus())
+                                .flatMap(status -> status.condition(Condition.RESTORED)))
+                        : new GroupRestore.None());
+    }
+
+    /** The names of the volume claims that groups other than these have left, and that Kubernetes does not delete. */
+    public List<String> leftClaims(OmniSqlShardedDatabase database, Set<Integer> existing) {
+        var names = ShardedNames.of(database);
+        return client
+                .persistentVolumeClaims()
+                .inNamespace(names.namespace())
+                .withLabel(Names.MANAGED_BY, Names.OPERATOR)
+                .withLabel(Names.INSTANCE)
+                .list()
+                .getItems()
+                .stream()
+                .filter(claim -> !isDoomed(claim)
+                        && numberOf(claim.getMetadata().getLabels().getOrDefault(Names.INSTANCE, ""), names)
+                                .filter(number -> !existing.contains(number))
+                                .isPresent())
+                .map(claim -> claim.getMetadata().getName())
+                .sorted()
+                .toList();
     }
 
     private static boolean isObserved(OmniSqlCluster cluster) {
@@ -106,7 +137,6 @@ public final class GroupClusters {
     /** Brings the cluster of a group to this stage and to the template. {@code existing} is null if the group has none. */
     public Result follow(DesiredRouters desired, int number, GroupStage stage, @Nullable OmniSqlCluster existing) {
         var names = ShardedNames.of(desired.database()).group(number);
-        var wanted = GroupCluster.desired(desired, number, stage);
         var seen = existing != null
                 ? existing
                 : client.resources(OmniSqlCluster.class)
@@ -119,6 +149,7 @@ public final class GroupClusters {
         if (seen == null ? claims(names).stream().anyMatch(GroupClusters::isDoomed) : seen.isMarkedForDeletion()) {
             return new Result.Changing();
         }
+        var wanted = GroupCluster.desired(desired, number, stage, seen);
         var obstacle = stage == GroupStage.Removed
                 ? Optional.<Result>empty()
                 : sharePassword(
@@ -132,7 +163,7 @@ public final class GroupClusters {
             // A cluster that was not listed has lost its labels, and the plan does not know its stage.
             var next = seen == null || existing != null
                     ? wanted
-                    : GroupCluster.desired(desired, number, GroupCluster.stageOf(seen));
+                    : GroupCluster.desired(desired, number, GroupCluster.stageOf(seen), seen);
             GuardedApply.apply(client, next, seen, Names.OPERATOR);
             return new Result.Changing();
         }

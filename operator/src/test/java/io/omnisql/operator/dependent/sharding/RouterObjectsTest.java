@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class RouterObjectsTest {
     private static final ReleaseImages IMAGES = new ReleaseImages("omnisql/node:test", "omnisql/postgres:test");
     private static final DesiredRouters.Groups GROUPS =
-            new DesiredRouters.Groups(List.of(1, 2, 3), List.of(3), "authorities of the groups");
+            new DesiredRouters.Groups(List.of(1, 2, 3), List.of(3), "authorities of the groups", false);
 
     private static DesiredRouters desired(String moreSpec, String secret, DesiredRouters.Groups groups)
             throws IOException {
@@ -52,7 +52,7 @@ class RouterObjectsTest {
     }
 
     private static PodTemplateSpec nodePod(DesiredRouters desired, GroupStage stage) {
-        var cluster = SampleCluster.ofYaml(Serialization.asYaml(GroupCluster.desired(desired, 2, stage)));
+        var cluster = SampleCluster.ofYaml(Serialization.asYaml(GroupCluster.desired(desired, 2, stage, null)));
         return NodePod.template(stateOf(cluster));
     }
 
@@ -80,7 +80,7 @@ class RouterObjectsTest {
 
         String yaml = Stream.<HasMetadata>concat(
                         RouterObjects.of(desired).stream(),
-                        Stream.of(GroupCluster.desired(desired, 2, GroupStage.Member)))
+                        Stream.of(GroupCluster.desired(desired, 2, GroupStage.Member, null)))
                 .map(Serialization::asYaml)
                 .collect(Collectors.joining());
 
@@ -142,7 +142,7 @@ class RouterObjectsTest {
         var after = desired(
                 "  rebalance: {automatic: false}\n",
                 "secret",
-                new DesiredRouters.Groups(List.of(1), List.of(), "other"));
+                new DesiredRouters.Groups(List.of(1), List.of(), "other", false));
 
         assertThat(routerPod(after)).isEqualTo(routerPod(before));
         assertThat(nodePod(after, GroupStage.Removed)).isEqualTo(nodePod(before, GroupStage.Starting));
