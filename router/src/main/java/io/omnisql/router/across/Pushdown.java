@@ -287,12 +287,8 @@ final class Pushdown implements AutoCloseable {
         }
         GatheredRows rows = queue.newRows(memory::add);
         relay.rewriteBy((_, sql) -> queue.forGroup(sql));
-        targets.during(
-                List.of(engine), () -> rows.gather(new TreeMap<>(Map.of(0, queue.locking())), _ -> engine.backend()));
+        targets.during(List.of(engine), () -> rows.gatherInRouter(engine.backend(), queue.locking()));
         relay.rewriteBy(null);
-        if (!rows.errors().isEmpty()) {
-            throw new Rejected(rows.errors().firstEntry().getValue());
-        }
         if (!rows.isComplete()) {
             throw QueueQuery.unsupported();
         }

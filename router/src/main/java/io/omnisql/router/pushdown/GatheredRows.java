@@ -2,9 +2,11 @@ package io.omnisql.router.pushdown;
 
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.router.wire.Backend;
+import io.omnisql.router.wire.Rejected;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -69,19 +71,31 @@ public final class GatheredRows {
             try {
                 gather(queries.headMap(group), sessions);
             } finally {
-                read(group, session);
+                read(session).ifPresent(error -> errors.put(group, error));
             }
         }
     }
 
-    private void read(int group, Backend session) throws IOException {
+    /** Runs a query in the router's PostgreSQL, and adds the rows. Throws {@link Rejected} for its error. */
+    public void gatherInRouter(Backend engine, String query) throws IOException {
+        engine.begin(query);
+        Optional<Buffer> error = read(engine);
+        if (error.isPresent()) {
+            throw new Rejected(error.get());
+        }
+    }
+
+    /** Returns the ErrorResponse, if any. */
+    private Optional<Buffer> read(Backend session) throws IOException {
+        Buffer error = null;
         for (char type = session.next(); type != 'Z'; type = session.next()) {
             if (type == 'E') {
-                errors.put(group, session.error());
+                error = session.error();
             } else if (type == 'D' && admit(session.channel().size())) {
                 add(BackendMessage.values(session.message()));
             }
         }
+        return Optional.ofNullable(error);
     }
 
     private boolean admit(long size) {
