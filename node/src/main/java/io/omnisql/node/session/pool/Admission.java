@@ -56,7 +56,7 @@ public final class Admission implements PrimarySessions.Gate, AutoCloseable {
     }
 
     private Future<Link> logIn(Context loop, Object server, Facts found, Supplier<Future<Link>> start) {
-        return Stages.onLoop(loop, connectionLimits.refusal(server, found.catalogVersion(), found.limits()))
+        return Stages.onLoop(loop, connectionLimits.refusal(server, found.limits()))
                 .compose(error -> error.isEmpty()
                         ? start.get()
                         : Future.succeededFuture(new Refusal(loop, BackendMessage.fatal(error.get()))));

@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +26,13 @@ final class ConnectionLimits {
     /** A node that has not answered is asked again after this time. */
     private static final Duration REMEMBERED = Duration.ofSeconds(10);
 
-    /** The limits for one role in one database. A negative one is none. */
-    record Limits(String role, String roleId, int ofRole, String database, int ofDatabase) {
-        static final Limits NONE = new Limits("", "", -1, "", -1);
+    /**
+     * The limits for one role in one database. A negative one is none.
+     *
+     * @param version changes when the role or the database is altered. A limit may have been lifted meanwhile
+     */
+    record Limits(String role, String roleId, int ofRole, String database, int ofDatabase, String version) {
+        static final Limits NONE = new Limits("", "", -1, "", -1, "");
 
         boolean exist() {
             return ofRole >= 0 || ofDatabase >= 0;
@@ -41,12 +47,18 @@ final class ConnectionLimits {
         }
     }
 
-    private record Key(Object server, long catalogVersion, Limits limits) {}
+    private record Key(Object server, Limits limits) {}
+
+    /** The logins that need no new listing. */
+    private record Allowance(long sinceNanos, AtomicLong logins) {
+        boolean take() {
+            return System.nanoTime() - sinceNanos < REMEMBERED.toNanos() && logins.getAndDecrement() > 0;
+        }
+    }
 
     private final Supplier<CompletionStage<SessionList>> cluster;
 
-    /** When PostgreSQL was last found to see all sessions that count. Later ones keep their backends, so it goes on seeing them. */
-    private final Map<Key, Long> completeNanos = new ConcurrentHashMap<>();
+    private final Map<Key, Allowance> allowances = new ConcurrentHashMap<>();
 
     private CompletableFuture<SessionList> running =
             CompletableFuture.completedFuture(new SessionList(List.of(), List.of()));
@@ -62,41 +74,38 @@ final class ConnectionLimits {
      *
      * @param server stands for the current run of PostgreSQL
      */
-    CompletionStage<Optional<SqlError>> refusal(Object server, long catalogVersion, Limits limits) {
-        var key = new Key(server, catalogVersion, limits);
-        Long complete = completeNanos.get(key);
-        if (!limits.exist() || (complete != null && System.nanoTime() - complete < REMEMBERED.toNanos())) {
+    CompletionStage<Optional<SqlError>> refusal(Object server, Limits limits) {
+        var key = new Key(server, limits);
+        Allowance allowance = allowances.get(key);
+        if (!limits.exist() || (allowance != null && allowance.take())) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return listing().thenApply(list -> {
-            List<Session> ofRole =
-                    list.sessions().stream().filter(limits::countsForRole).toList();
-            List<Session> ofDatabase =
-                    list.sessions().stream().filter(limits::countsForDatabase).toList();
-            if (areSeen(ofRole) && areSeen(ofDatabase)) {
-                remember(key);
-            }
-            return refusal(ofRole, limits.ofRole, "role", limits.role)
-                    .or(() -> refusal(ofDatabase, limits.ofDatabase, "database", limits.database));
+            int ofRole = freePlaces(list, limits::countsForRole, limits.ofRole);
+            int ofDatabase = freePlaces(list, limits::countsForDatabase, limits.ofDatabase);
+            allow(key, Math.min(ofRole, ofDatabase) / 2); // The other half is for logins that the listing lacks.
+            return refusal(ofRole, "role", limits.role).or(() -> refusal(ofDatabase, "database", limits.database));
         });
     }
 
-    private static Optional<SqlError> refusal(List<Session> sessions, int limit, String kind, String name) {
-        return areSeen(sessions) || sessions.size() < limit
+    /** Unlimited if PostgreSQL sees all sessions that count. Later ones keep their backends, so it goes on seeing them. */
+    private static int freePlaces(SessionList list, Predicate<Session> counts, int limit) {
+        List<Session> sessions = list.sessions().stream().filter(counts).toList();
+        return sessions.stream().anyMatch(Session::sharesBackend) ? limit - sessions.size() : Integer.MAX_VALUE;
+    }
+
+    private static Optional<SqlError> refusal(int freePlaces, String kind, String name) {
+        return freePlaces > 0
                 ? Optional.empty()
                 : Optional.of(SqlError.of(
                         SqlState.TOO_MANY_CONNECTIONS, "too many connections for " + kind + " \"" + name + "\""));
     }
 
-    private static boolean areSeen(List<Session> sessions) {
-        return sessions.stream().noneMatch(Session::sharesBackend);
-    }
-
-    private void remember(Key key) {
-        if (completeNanos.size() >= REMEMBERED_MAX) {
-            completeNanos.clear();
+    private void allow(Key key, int logins) {
+        if (allowances.size() >= REMEMBERED_MAX) {
+            allowances.clear();
         }
-        completeNanos.put(key, System.nanoTime());
+        allowances.put(key, new Allowance(System.nanoTime(), new AtomicLong(logins)));
     }
 
     /** A listing that begins after this call. One runs at a time, and the logins that arrive meanwhile share the next. */

@@ -31,8 +31,9 @@ final class LoginFacts implements AutoCloseable {
                    rolconnlimit = -1 AND datconnlimit = -1 AND NOT dathasloginevt,
                    (SELECT coalesce(pg_catalog.hashtextextended(pg_catalog.string_agg(s::text, '' ORDER BY setdatabase, setrole), 0), 0)
                       FROM pg_catalog.pg_db_role_setting s WHERE setdatabase IN (0, d.oid) AND setrole IN (0, r.oid)),
-                   rolname, r.oid, CASE WHEN rolsuper THEN -1 ELSE rolconnlimit END, datname, CASE WHEN rolsuper THEN -1 ELSE datconnlimit END
-              FROM pg_catalog.pg_roles r, pg_catalog.pg_database d
+                   rolname, r.oid, CASE WHEN rolsuper THEN -1 ELSE rolconnlimit END, datname, CASE WHEN rolsuper THEN -1 ELSE datconnlimit END,
+                   pg_catalog.concat(r.xmin, '/', d.xmin)
+              FROM pg_catalog.pg_authid r, pg_catalog.pg_database d
              WHERE rolname = ?::pg_catalog.name AND datname = ?::pg_catalog.name""";
 
     /**
@@ -110,7 +111,8 @@ final class LoginFacts implements AutoCloseable {
     }
 
     private static Facts factsIn(ResultSet row, long catalogVersion) throws SQLException {
-        var limits = new Limits(row.getString(4), row.getString(5), row.getInt(6), row.getString(7), row.getInt(8));
+        var limits = new Limits(
+                row.getString(4), row.getString(5), row.getInt(6), row.getString(7), row.getInt(8), row.getString(9));
         return new Facts(row.getBoolean(1), row.getBoolean(2), row.getLong(3), catalogVersion, limits);
     }
 

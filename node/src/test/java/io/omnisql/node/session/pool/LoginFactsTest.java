@@ -13,6 +13,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,24 @@ class LoginFactsTest {
             assertThat(facts.of(this, "role", "database")).isCompletedWithValue(Facts.UNKNOWN);
         } finally {
             hang.release();
+        }
+    }
+
+    @Test
+    void failedLookUpLetsNoSessionShareAndIsRepeated(@TempDir Path folder) throws IOException {
+        var lookUps = new AtomicInteger();
+        try (var queries = new QueryPool(folder.resolve("no-socket"), "role", "database", Map.of());
+                var facts = new LoginFacts(replication((_, method, _) -> {
+                    if (method.getName().equals("catalogVersion")) {
+                        return 1L;
+                    }
+                    lookUps.incrementAndGet();
+                    return queries;
+                }))) {
+            assertThat(facts.of(this, "role", "database").join().mayShare()).isFalse();
+            assertThat(facts.of(this, "role", "database").join().mayShare()).isFalse();
+
+            assertThat(lookUps).hasValue(2);
         }
     }
 
