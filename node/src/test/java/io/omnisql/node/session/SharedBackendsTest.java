@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.ClientMessage.Describe;
 import io.omnisql.node.session.ClientMessage.Parse;
 import io.omnisql.node.session.ClientMessage.Target;
@@ -54,6 +55,10 @@ class SharedBackendsTest {
 
     private static final String TENANT = "SELECT current_setting('app.tenant', true)";
 
+    private static final String LOGIN_TRIGGER = """
+            CREATE OR REPLACE FUNCTION greet() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END';
+            CREATE EVENT TRIGGER greeting ON login EXECUTE FUNCTION greet()""";
+
     @AutoClose
     static PlainPostgres postgres;
 
@@ -87,7 +92,6 @@ class SharedBackendsTest {
                 "CREATE FUNCTION scratch() RETURNS void LANGUAGE plpgsql AS 'BEGIN CREATE TEMP TABLE x () ON COMMIT DROP; END'",
                 "CREATE FUNCTION refused() RETURNS void LANGUAGE plpgsql AS $$BEGIN PERFORM local_tenant(); RAISE SQLSTATE '25006'; END$$",
                 "CREATE FUNCTION folded_memory() RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT current_setting('work_mem')$$",
-                "CREATE FUNCTION planned_memory() RETURNS text LANGUAGE plpgsql AS $$BEGIN RETURN (SELECT folded_memory() FROM pg_am LIMIT 1); END$$",
                 "CREATE SCHEMA shop CREATE TABLE item (n int)",
                 "INSERT INTO shop.item VALUES (7)",
                 "CREATE SCHEMA whole CREATE TABLE price (p int)",
@@ -99,10 +103,19 @@ class SharedBackendsTest {
                 "CREATE FUNCTION shadowed() RETURNS text LANGUAGE plpgsql AS 'DECLARE x int2 := 1.5; BEGIN RETURN x; END'",
                 "CREATE FUNCTION summed() RETURNS text LANGUAGE plpgsql AS 'DECLARE x text; BEGIN x := pg_typeof(sum(p)) FROM price; RETURN x; END'",
                 "CREATE FUNCTION escaped() RETURNS text LANGUAGE plpgsql AS $$BEGIN RAISE 'a\\tb'; END$$",
+                "CREATE FUNCTION ambiguous() RETURNS text LANGUAGE plpgsql AS 'DECLARE n int := 1; BEGIN RETURN (SELECT n FROM shop.item); END'",
+                "CREATE FUNCTION halved() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.p := 0.5; RETURN NEW; END'",
+                "CREATE TRIGGER halving BEFORE INSERT ON price FOR EACH ROW EXECUTE FUNCTION halved()",
+                "CREATE FUNCTION recorded() RETURNS text LANGUAGE plpgsql AS 'DECLARE r record; BEGIN SELECT max(p) INTO r FROM price; RETURN r.max IS NULL; END'",
+                "CREATE VIEW recorded_view AS SELECT recorded()",
+                "CREATE FUNCTION noon() RETURNS text LANGUAGE plpgsql AS $$BEGIN RETURN extract(hour FROM '2000-01-01 12:00'::timestamptz); END$$",
+                "CREATE FUNCTION noon_in_tokyo() RETURNS text SET TimeZone = 'Asia/Tokyo' RETURN noon()",
+                "CREATE SCHEMA omnisql", // The node does not read its code.
+                "CREATE FUNCTION omnisql.trusted() RETURNS text LANGUAGE plpgsql AS $$BEGIN RETURN (SELECT folded_memory() FROM pg_am LIMIT 1); END$$",
                 "RESET ROLE",
                 "CREATE FUNCTION quiet() RETURNS text SECURITY DEFINER RETURN set_config('log_min_duration_statement', '1h', false)",
                 "CREATE FUNCTION with_tenant() RETURNS int SET app.tenant = 'a' LANGUAGE sql AS 'SELECT 1'",
-                "GRANT SET ON PARAMETER app.tenant TO " + ROLE);
+                "GRANT SET ON PARAMETER app.tenant, plpgsql.variable_conflict TO " + ROLE);
     }
 
     @BeforeEach
@@ -205,6 +218,9 @@ class SharedBackendsTest {
             SELECT set_config('search_path', 'exact', false); SELECT public.typed(); RESET search_path ~ SELECT typed()
             BEGIN; SET LOCAL search_path = exact, pg_catalog; SELECT public.shadowed(); COMMIT ~ SELECT shadowed()
             BEGIN; SET LOCAL search_path = exact; SELECT public.summed(); COMMIT ~ SELECT summed()
+            SELECT noon_in_tokyo()                             ~ SELECT noon()
+            SET work_mem = '9MB'; SELECT omnisql.trusted(); RESET work_mem ~ SELECT omnisql.trusted()
+            SELECT set_config('work_mem', '9MB', true), omnisql.trusted() ~ SELECT omnisql.trusted()
             SELECT 1 INTO TEMP x; DROP TABLE x                 ~ SELECT pg_my_temp_schema()
             SELECT scratch()                                   ~ SELECT pg_my_temp_schema()
             BEGIN; CREATE FUNCTION once() RETURNS int SET app.tenant = 'a' RETURN 1; SELECT once(); ROLLBACK ~ SHOW app.tenant
@@ -375,9 +391,9 @@ class SharedBackendsTest {
         WireClient other = open(LEADER);
         String update = "UPDATE pg_settings SET setting = '9MB' WHERE name = 'work_mem'";
 
-        open(LEADER).run("BEGIN; " + update + "; SELECT planned_memory(); ROLLBACK");
+        open(LEADER).run("BEGIN; " + update + "; SELECT omnisql.trusted(); ROLLBACK");
 
-        assertThat(other.value("SELECT planned_memory()")).isEqualTo("4MB");
+        assertThat(other.value("SELECT omnisql.trusted()")).isEqualTo("4MB");
     }
 
     @Test
@@ -418,6 +434,22 @@ class SharedBackendsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"INSERT INTO price VALUES (1) RETURNING p, 0.5", "TABLE recorded_view, true"})
+    void functionIsNotPlannedForTheColumnsBeforeAMigration(String call, String expected) throws Exception {
+        WireClient other = open(LEADER);
+        WireClient first = open(LEADER);
+        first.run("SELECT 1", call);
+        other.run("SELECT 1");
+
+        change("ALTER TABLE price ALTER p TYPE numeric");
+        try {
+            assertThat(other.value(call)).isEqualTo(expected);
+        } finally {
+            change("TRUNCATE price", "ALTER TABLE price ALTER p TYPE int");
+        }
+    }
+
     @Test
     void functionDoesNotKeepTheTimeOfAnotherClientsCall() throws IOException {
         WireClient other = open(LEADER);
@@ -436,6 +468,46 @@ class SharedBackendsTest {
         first.run("ROLLBACK");
 
         assertThat(other.query("SELECT escaped()")).contains("a\\tb");
+    }
+
+    @Test
+    void functionIsNotCompiledWithTheEscapesThatAClientHasBroughtAlong() throws IOException {
+        WireClient other = open(LEADER);
+        WireClient first = open(LEADER);
+        first.run("SET standard_conforming_strings = off");
+        other.run("SELECT 1");
+        assertThat(first.query("SELECT escaped()")).contains("a\tb");
+
+        assertThat(other.query("SELECT escaped()")).contains("a\\tb");
+    }
+
+    @Test
+    void functionIsNotCompiledWithTheEscapesThatAClientHasTurnedOff() throws IOException {
+        WireClient other = open(LEADER, "standard_conforming_strings=off");
+        other.run("SET standard_conforming_strings = on");
+        assertThat(open(LEADER, "standard_conforming_strings=off").query("SELECT escaped()"))
+                .contains("a\tb");
+
+        assertThat(other.query("SELECT escaped()")).contains("a\\tb");
+    }
+
+    @Test
+    void clientsThatAskForStandardStringsShareOneBackend() throws IOException {
+        List<WireClient> all = List.of(open(LEADER), open(LEADER));
+        all.forEach(client -> client.run("SET standard_conforming_strings = on"));
+
+        assertThat(all.getFirst().value(PROCESS)).isEqualTo(all.getLast().value(PROCESS));
+    }
+
+    @Test
+    void functionIsNotCompiledWithAnotherClientsOptions() throws IOException {
+        WireClient other = open(LEADER);
+        WireClient first = open(LEADER);
+        other.run("SET LOCAL plpgsql.variable_conflict = error");
+        assertThat(first.query("SET LOCAL plpgsql.variable_conflict = use_column; SELECT ambiguous()"))
+                .contains("D[7]");
+
+        assertThat(other.query("SELECT ambiguous()")).contains("E[42702");
     }
 
     @Test
@@ -548,6 +620,20 @@ class SharedBackendsTest {
         for (int i = 0; i < 4; i++) {
             assertThat(all.get(i % 2).value("EXECUTE same")).isEqualTo("12");
         }
+    }
+
+    @Test
+    void statementDoesNotKeepTheTypesOfAnotherClientsSearchPath() throws IOException {
+        WireClient whole = open(LEADER);
+        WireClient exact = open(LEADER);
+        whole.run("SET search_path = whole");
+        exact.run("SET search_path = exact");
+        for (WireClient client : List.of(whole, exact)) {
+            client.run("PREPARE same AS SELECT coalesce(max(p), 1) / 2 FROM price");
+        }
+
+        assertThat(whole.value("EXECUTE same")).isEqualTo("0");
+        assertThat(exact.value("EXECUTE same")).startsWith("0.5");
     }
 
     @ParameterizedTest
@@ -688,6 +774,21 @@ class SharedBackendsTest {
     }
 
     @Test
+    void equalStatementsDoNotStayPreparedWhileACatalogIsChanging() throws Exception {
+        change("CREATE TABLE growing AS SELECT 1 AS a", "GRANT SELECT ON growing TO PUBLIC");
+        cluster.catalogVersion.set((int) Replication.CATALOG_CHANGING);
+        var parse = new Parse("same", "TABLE growing", List.of());
+        WireClient other = open(LEADER);
+        WireClient first = open(LEADER);
+        other.exchange(parse, SYNC);
+        first.exchange(parse, SYNC);
+
+        TestCluster.execute(superuser, "ALTER TABLE growing ADD b int DEFAULT 2");
+
+        assertThat(other.exchange(bind("same"), EXECUTE, SYNC)).contains("D[1|2]");
+    }
+
+    @Test
     void sessionDoesNotGetTheDefaultsOfAnEarlierLogin() throws Exception {
         WireClient early = open(LEADER);
         change("ALTER ROLE " + ROLE + " SET statement_timeout = '7min'");
@@ -718,6 +819,17 @@ class SharedBackendsTest {
         change("ALTER ROLE " + ROLE + " NOLOGIN");
 
         assertThatThrownBy(() -> open(LEADER)).hasMessageStartingWith("28000");
+    }
+
+    @Test
+    void loginReliesOnNoEarlierOneWhileACatalogIsChanging() throws Exception {
+        cluster.catalogVersion.set((int) Replication.CATALOG_CHANGING);
+        open(LEADER);
+        open(LEADER);
+
+        TestCluster.execute(superuser, "ALTER ROLE " + ROLE + " CONNECTION LIMIT 2");
+
+        assertThatThrownBy(() -> open(LEADER)).hasMessageContaining("too many connections for role");
     }
 
     @Test
@@ -800,6 +912,39 @@ class SharedBackendsTest {
     }
 
     @Test
+    void frequentLoginsEachRunTheLoginTrigger() throws Exception {
+        cluster.close();
+        cluster = ScriptedCluster.withBackends(postgres, 10);
+        change(LOGIN_TRIGGER);
+
+        for (int i = 0; i < 60; i++) {
+            cluster.open(LEADER).close();
+        }
+
+        assertThat(cluster.server(LEADER).backends().reused()).isZero();
+    }
+
+    @Test
+    void frequentLoginsGetNoBackendWhoseCodeTheNodeCouldNotRead() throws Exception {
+        cluster.close();
+        cluster = ScriptedCluster.withBackends(postgres, 10);
+        WireClient unread = open(LEADER);
+        try (Connection migration = postgres.connectAsSuperuser(TestCluster.DATABASE)) {
+            TestCluster.execute(migration, "BEGIN", "LOCK pg_policy");
+            unread.run("SELECT local_tenant()");
+        }
+        until(() -> {
+            cluster.open(LEADER).close();
+            return cluster.server(LEADER).backends().reused() >= 3;
+        });
+
+        unread.close();
+
+        assertThat(List.of(open(LEADER), open(LEADER), open(LEADER)))
+                .allMatch(client -> client.value(TENANT).equals("null"));
+    }
+
+    @Test
     void sessionsKeepTheirBackendsWhileTheServerHasPlaces() throws Exception {
         cluster.close();
         cluster = ScriptedCluster.withBackends(postgres, 3);
@@ -879,9 +1024,7 @@ class SharedBackendsTest {
             strings = {
                 "ALTER ROLE " + ROLE + " CONNECTION LIMIT 5",
                 "ALTER DATABASE " + TestCluster.DATABASE + " CONNECTION LIMIT 5",
-                """
-        CREATE OR REPLACE FUNCTION greet() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END';
-        CREATE EVENT TRIGGER greeting ON login EXECUTE FUNCTION greet()"""
+                LOGIN_TRIGGER
             })
     void clientsThatPostgresMustSeeKeepTheirBackends(String rule) throws Exception {
         change(rule);
@@ -926,13 +1069,81 @@ class SharedBackendsTest {
     void loginsAskNoOtherNodeWhilePostgresSeesAllSessions() throws Exception {
         open(LEADER).close();
         assertThat(cluster.listings).hasValue(0);
-        until(() -> cluster.server(LEADER).sessions() == 0);
+        until(() -> cluster.server(LEADER).sessions() == 0 && backendsOfClients() == 0);
 
-        change("ALTER ROLE " + ROLE + " CONNECTION LIMIT 5");
+        change("ALTER ROLE " + ROLE + " CONNECTION LIMIT 1");
         open(LEADER).close();
+        until(() -> backendsOfClients() == 0);
         open(LEADER).close();
 
         assertThat(cluster.listings).hasValue(1);
+    }
+
+    @Test
+    void loginsSeldomAskOtherNodesWhileALimitIsFarAway() throws Exception {
+        cluster.close();
+        cluster = ScriptedCluster.withBackends(postgres, 10);
+        open(LEADER);
+        change("ALTER ROLE " + ROLE + " CONNECTION LIMIT 100");
+
+        for (int i = 0; i < 3; i++) {
+            change("CREATE TEMP TABLE x ()", "DROP TABLE x");
+            open(LEADER);
+        }
+
+        assertThat(cluster.listings).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ROLE " + ROLE, "DATABASE " + TestCluster.DATABASE})
+    void connectionLimitCountsTheSessionsOfATimeWithoutIt(String object) throws Exception {
+        String limit = "ALTER " + object + " CONNECTION LIMIT ";
+        change(limit + 3);
+        open(LEADER).close();
+        change(limit + -1);
+        open(LEADER);
+        open(LEADER);
+        open(LEADER);
+
+        change(limit + 3);
+
+        assertThatThrownBy(() -> open(LEADER)).hasMessageContaining("too many connections");
+    }
+
+    @Test
+    void connectionLimitIsReachedLoginByLogin() throws Exception {
+        cluster.close();
+        cluster = ScriptedCluster.withBackends(postgres, 5);
+        for (int i = 0; i < 3; i++) {
+            open(LEADER);
+        }
+        change("ALTER ROLE " + ROLE + " CONNECTION LIMIT 7");
+
+        for (int i = 0; i < 4; i++) {
+            open(LEADER);
+        }
+
+        assertThatThrownBy(() -> open(LEADER)).hasMessageContaining("too many connections");
+    }
+
+    @Test
+    void connectionLimitCountsNoOtherRoleOrDatabaseAndSparesSuperusers() throws Exception {
+        cluster.close();
+        cluster = ScriptedCluster.withBackends(postgres, 10);
+        for (int i = 0; i < 4; i++) {
+            clients.add(WireClient.open(cluster.port(LEADER), "chief", "postgres"));
+        }
+        open(LEADER);
+        String database = "ALTER DATABASE " + TestCluster.DATABASE + " CONNECTION LIMIT ";
+        change("ALTER ROLE " + ROLE + " CONNECTION LIMIT 3", database + 4);
+        assertThat(open(LEADER).value("SELECT 1")).isEqualTo("1");
+
+        change("ALTER ROLE chief CONNECTION LIMIT 0", database + 0);
+        try (WireClient chief = WireClient.open(cluster.port(LEADER), "chief", TestCluster.DATABASE)) {
+            assertThat(chief.value("SELECT 1")).isEqualTo("1");
+        } finally {
+            change("ALTER ROLE chief CONNECTION LIMIT -1");
+        }
     }
 
     @Test
@@ -1026,7 +1237,7 @@ class SharedBackendsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"INSERT INTO t DEFAULT VALUES", "SELECT add_row()"})
+    @ValueSource(strings = {"INSERT INTO t DEFAULT VALUES", "SELECT add_row()", "SELECT nextval('t_id_seq')"})
     void clientCanAskForTheIdOfItsInsertWhileOthersWait(String insert) throws IOException {
         WireClient other = open(LEADER);
         WireClient writer = open(LEADER);
@@ -1036,8 +1247,24 @@ class SharedBackendsTest {
 
         writer.run(insert, "COMMIT");
 
-        assertThat(writer.value("SELECT lastval() = (SELECT max(id) FROM t)")).isEqualTo("t");
+        assertThat(writer.value("SELECT lastval() = (SELECT last_value FROM t_id_seq)"))
+                .isEqualTo("t");
         assertThat(other.answer()).contains("D[1]");
+    }
+
+    @Test
+    void clientCanUseTheProcessIdThatItHasAskedForWhileOthersWait() throws IOException {
+        WireClient other = open(LEADER);
+        WireClient client = open(LEADER);
+        client.run("BEGIN");
+        other.start("SELECT 1");
+        awaitWaiting(LEADER, 1);
+        String process = client.value("SELECT pg_backend_pid()");
+
+        client.run("COMMIT");
+
+        assertThat(other.isSilentFor(MOMENT)).isTrue();
+        assertThat(client.value(PROCESS)).isEqualTo(process);
     }
 
     @Test

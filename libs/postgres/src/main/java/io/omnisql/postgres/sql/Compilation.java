@@ -3,11 +3,10 @@ package io.omnisql.postgres.sql;
 import io.omnisql.postgres.sql.Lexer.Token;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Finds the functions that depend on who calls them first in a backend, and when. PL/pgSQL looks up the types of its variables only then, and
- * a constant such as {@code 'today'} gets its value.
+ * which arguments of a CALL return values. DISCARD PLANS undoes neither.
  */
 final class Compilation {
     /** The first words of common built-in types. Any other may name a user's type. */
@@ -16,11 +15,6 @@ final class Compilation {
             jsonb name numeric oid real record refcursor regclass smallint text time timestamp timestamptz tsquery tsvector uuid varchar
             xml""".split("\\s+"));
 
-    private static final Pattern MOMENT = Pattern.compile("(?i)\\b(now|today|tomorrow|yesterday)\\b");
-
-    /** A longer string is a message. */
-    private static final int MOMENT_LENGTH_MAX = 64;
-
     /** What the next token belongs to. */
     private enum Part {
         STATEMENTS,
@@ -28,7 +22,7 @@ final class Compilation {
         TYPE,
         REST_OF_TYPE,
         VALUE,
-        OTHER_TYPE
+        LOOKED_UP
     }
 
     private Compilation() {}
@@ -39,7 +33,7 @@ final class Compilation {
         Part part = Part.STATEMENTS;
         while (lexer.next() != Token.END) {
             part = after(part, lexer);
-            if (part == Part.OTHER_TYPE || isMoment(lexer)) {
+            if (part == Part.LOOKED_UP) {
                 return Footprint.COMPILED;
             }
         }
@@ -52,12 +46,13 @@ final class Compilation {
             return Part.VARIABLE;
         }
         return switch (part) {
-            case STATEMENTS, OTHER_TYPE -> part;
+            case LOOKED_UP -> part;
+            case STATEMENTS -> token.equals("call") && lexer.ahead().token() != Token.SYMBOL ? Part.LOOKED_UP : part;
             case VARIABLE -> token.equals("begin") ? Part.STATEMENTS : Part.TYPE;
             case TYPE -> afterFirstWord(token, keyword(lexer.ahead()));
             case REST_OF_TYPE ->
                 switch (token) {
-                    case ".", "%", "collate" -> Part.OTHER_TYPE;
+                    case "%", "collate" -> Part.LOOKED_UP;
                     case ":", "=", "default" -> Part.VALUE;
                     case ";" -> Part.VARIABLE;
                     default -> part;
@@ -67,23 +62,20 @@ final class Compilation {
     }
 
     private static Part afterFirstWord(String word, String next) {
+        if (next.equals(".")) { // Even a keyword is a name here.
+            return Part.LOOKED_UP;
+        }
         return switch (word) {
             case "constant", "no", "scroll" -> Part.TYPE;
             case "alias" -> Part.VALUE;
-            case "cursor" -> next.equals("(") ? Part.OTHER_TYPE : Part.VALUE;
-            case "double" -> next.equals("precision") ? Part.REST_OF_TYPE : Part.OTHER_TYPE;
-            default -> BUILT_IN.contains(word) ? Part.REST_OF_TYPE : Part.OTHER_TYPE;
+            case "cursor" -> next.equals("(") ? Part.LOOKED_UP : Part.VALUE;
+            case "double" -> next.equals("precision") ? Part.REST_OF_TYPE : Part.LOOKED_UP;
+            default -> BUILT_IN.contains(word) ? Part.REST_OF_TYPE : Part.LOOKED_UP;
         };
     }
 
     /** The current token if it is a word or a symbol; otherwise empty. */
     private static String keyword(Lexer lexer) {
         return lexer.token() == Token.WORD || lexer.token() == Token.SYMBOL ? lexer.value() : "";
-    }
-
-    private static boolean isMoment(Lexer lexer) {
-        return lexer.token() == Token.STRING
-                && lexer.end() - lexer.start() <= MOMENT_LENGTH_MAX
-                && MOMENT.matcher(lexer.value()).find();
     }
 }

@@ -23,8 +23,11 @@ public record Footprint(
     /** That of harmless code. */
     public static final Footprint NONE = of();
 
-    /** That of code which is harmless, except to the next client of its backend. */
-    public static final Footprint COMPILED = of(Trait.COMPILED);
+    /** That of a function which is harmless, but leaves plans in its backend. */
+    public static final Footprint PLANNED = of(Trait.PLANNED);
+
+    /** That of a function which is harmless, except to the next client of its backend. */
+    public static final Footprint COMPILED = of(Trait.PLANNED, Trait.COMPILED);
 
     /** Stands for a name that the node cannot read. */
     public static final String ANY_SETTING = "?";

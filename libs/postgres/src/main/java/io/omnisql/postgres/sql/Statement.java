@@ -141,6 +141,8 @@ public record Statement(
         CATCHES_STANDBY_ERROR,
         /** It may run a function that stays in the backend as it was compiled for this session and at this moment. */
         COMPILED,
+        /** It may run a function, whose plans stay in the backend with the types and constants of this call. */
+        PLANNED,
         CREATES_TABLESPACE,
         /** It names the view pg_omnisql.sessions, which the node creates on demand. */
         SESSIONS_VIEW,

@@ -172,6 +172,7 @@ public final class StoredCode {
         functions.put("postgres_fdw_handler", Footprint.of(Trait.FOREIGN_WRITE));
         functions.put(
                 "irreversible", Footprint.of(Trait.IRREVERSIBLE)); // Stands for the functions that the catalog names.
+        functions.put("keeps_plans", Footprint.PLANNED); // The catalog's query lets each function call it.
         functions.put("pg_backend_pid", Footprint.of(Trait.PROCESS_ID));
         functions.put("currval", Footprint.of(Trait.LAST_VALUE));
         functions.put("lastval", Footprint.of(Trait.LAST_VALUE));

@@ -22,8 +22,9 @@ class CompilationTest {
                 "DECLARE n int; DECLARE x mood; BEGIN END",
                 "DECLARE c CURSOR (m mood) FOR SELECT m; BEGIN END",
                 "BEGIN IF a THEN <<inner>> DECLARE x mood[]; BEGIN END; END IF; END",
-                "BEGIN RETURN 'now'::timestamptz; END",
-                "BEGIN RETURN timestamp 'Tomorrow 12:00'; END"
+                "DECLARE x alias.id%TYPE; BEGIN END",
+                "DECLARE x cursor.position%TYPE; BEGIN END",
+                "DECLARE n int; BEGIN CALL counted(n); END"
             })
     void findsWhatTheFirstCallFixes(String source) {
         assertThat(Compilation.of(source)).isEqualTo(Footprint.COMPILED);
@@ -37,6 +38,7 @@ class CompilationTest {
                 "DECLARE r record; n CONSTANT numeric(5, 2) NOT NULL := price.of(1) % 2; t text[] DEFAULT a.b; BEGIN x := y.z; END",
                 "DECLARE d double precision = a.b; t timestamp(3) with time zone; v character varying; BEGIN END",
                 "DECLARE a ALIAS FOR $1; c NO SCROLL CURSOR FOR SELECT p.n FROM price p; BEGIN END",
+                "BEGIN RETURN (SELECT call.id FROM phone.call); END",
                 "BEGIN RAISE 'unknown: declare x mood'; /* declare x mood; */ END"
             })
     void otherCodeIsTheSameForEachCaller(String source) {

@@ -215,8 +215,10 @@ public final class Borrower {
             return;
         }
         if (isNew && lease.admitted().mayShare()) {
-            long defaults = lease.admitted().defaults();
-            lease.setKind(new SessionKind(targets.parameters(), Origin.of(opened.greeting()), defaults, Set.of()));
+            Origin origin = Origin.of(opened.greeting());
+            var first = new SessionKind(
+                    targets.parameters(), origin, lease.admitted().defaults(), Set.of());
+            lease.setKind(origin.hasStandardStrings() ? first : null);
         }
         kind = lease.kind();
         leases.put(opened.target().site(), lease);
@@ -249,13 +251,11 @@ public final class Borrower {
         @Override
         public Future<Targets.Opened> adopt(Lease lease) {
             Target target = lease.target();
-            LastLogin.Checked checked = last.checked();
-            if (checked == null
-                    || !checked.kind().equals(lease.kind())
-                    || checked.catalogVersion() != lease.admitted().catalogVersion()) {
+            LastLogin.Checked checked = last.checkedFor(lease.kind());
+            if (checked == null) {
                 return Future.failedFuture(new UnsuitableBackend());
             }
-            return lease.resetForLogin(limit).map(_ -> {
+            return lease.reset(Map.of(), Map.of(), limit).map(_ -> {
                 if (!checked.holdsAt(target)) {
                     last.set(null);
                     throw new UnsuitableBackend();

@@ -34,6 +34,13 @@ final class LastLogin {
         return System.nanoTime() - checkedNanos < SECOND ? checked : null;
     }
 
+    /** Null also if a login of another kind has been checked since the pool was asked for a backend of this one. */
+    @Nullable
+    Checked checkedFor(@Nullable SessionKind kind) {
+        Checked last = checked();
+        return last != null && last.kind.equals(kind) ? last : null;
+    }
+
     void set(@Nullable Checked login) {
         checked = login;
         checkedNanos = System.nanoTime();

@@ -108,18 +108,9 @@ final class Lease implements Target.Observer {
     Future<Void> reset(Map<String, String> settings, Map<String, Prepared> statements, Duration limit) {
         boolean hasSameSettings =
                 !target.traces().hasChangedSettings() && target.settings().equals(settings);
-        return reset(settings, statements, hasSameSettings, limit);
-    }
-
-    /** Like {@link #reset}, for a new session. It gets no plan, because one may have a constant such as the time of its planning. */
-    Future<Void> resetForLogin(Duration limit) {
-        return reset(Map.of(), Map.of(), false, limit);
-    }
-
-    private Future<Void> reset(
-            Map<String, String> settings, Map<String, Prepared> statements, boolean keepsPlans, Duration limit) {
+        boolean keepsPlans = hasSameSettings && !target.traces().hasPlannedFunctions();
         target.forgetTraces();
-        return StateCopy.reset(target, settings, keepsPlans ? statements : Map.of(), keepsPlans, limit)
+        return StateCopy.reset(target, settings, hasSameSettings ? statements : Map.of(), keepsPlans, limit)
                 .onSuccess(_ -> {
                     long version = target.catalogVersion();
                     boolean fit = version == statementsVersion && version != Replication.CATALOG_CHANGING;

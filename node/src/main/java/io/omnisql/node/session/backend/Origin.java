@@ -68,6 +68,11 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
                 Map.copyOf(defaults));
     }
 
+    /** Otherwise it matters whether a function was first called before or after a client has turned them on. */
+    boolean hasStandardStrings() {
+        return !"off".equals(defaults.get(Traces.STANDARD_STRINGS));
+    }
+
     boolean hasRoleOf(Origin other) {
         return !roleId.isEmpty() && roleId.equals(other.roleId);
     }

@@ -421,11 +421,9 @@ public final class SessionState {
      */
     public boolean isHarmlessAt(Target target, Statement statement) {
         StoredCode code = cache(target.site()).current(target);
-        if (code == null || hasRefusedStatements) {
-            return false;
-        }
-        Footprint reached = code.behind(statement.names().words());
-        return reached.equals(Footprint.NONE) || (target.traces().isPrivate() && reached.equals(Footprint.COMPILED));
+        return code != null
+                && !hasRefusedStatements
+                && target.traces().covers(code.behind(statement.names().words()));
     }
 
     /** Whether a transaction can begin at this target without {@link #readCodeAhead}. */
@@ -618,7 +616,7 @@ public final class SessionState {
 
     /** What the state of the session would lose with this idle target. */
     Tie tieTo(Target target) {
-        if (pinAt(target) != null || holder == target.site() || isStateLost || hasPrivilegedSettings) {
+        if (pinAt(target) != null || holder == target.site() || hasPrivilegedSettings) {
             return Tie.PINNED;
         }
         if (!isAt(target) || pending.isEmpty()) {

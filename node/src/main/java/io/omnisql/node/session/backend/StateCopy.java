@@ -76,7 +76,7 @@ final class StateCopy {
                 .add("RESET ALL")
                 .add("DISCARD SEQUENCES");
         if (!keepsPlans) {
-            script.add("DISCARD PLANS"); // Those of functions may have constants that depend on settings.
+            script.add("DISCARD PLANS");
         }
         if (!wanted.isEmpty()) {
             addDifferences(script, Map.of(), wanted);

@@ -8,20 +8,22 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** What a client's statements may have left in a backend, apart from the settings and prepared statements that the node copies. */
 final class Traces {
     private static final int MARKS_MAX = 64;
 
-    /** Temporary objects leave their schema, and the node has not read what the others do. */
-    private static final Set<Trait> PRIVATE = Set.of(Trait.RESOURCES, Trait.OPAQUE, Trait.UNREAD);
+    /** A function keeps its strings as they were read at its first call. */
+    static final String STANDARD_STRINGS = "standard_conforming_strings";
 
     /** No reset undoes the seed of random(), or what the others and those of PL/pgSQL do to a function that is compiled under them. */
-    private static final Set<String> LASTING = Set.of("seed", "standard_conforming_strings", Footprint.ANY_SETTING);
+    private static final Set<String> LASTING = Set.of("seed", STANDARD_STRINGS, Footprint.ANY_SETTING);
 
     private final Set<String> marks = new HashSet<>();
     private boolean isPrivate;
     private boolean hasChangedSettings;
+    private boolean hasPlannedFunctions;
 
     private boolean hasShownProcessId;
     private boolean callsSequences;
@@ -33,9 +35,6 @@ final class Traces {
     void add(List<Statement> statements) {
         for (Statement statement : statements) {
             Kind kind = statement.kind();
-            for (Trait trait : statement.traits()) {
-                isPrivate |= PRIVATE.contains(trait);
-            }
             isPrivate |= kind == Kind.OTHER; // DDL may run code that it has just defined.
             callsSequences |= statement.has(Trait.SEQUENCE);
             if (statement.has(Trait.LAST_VALUE)) {
@@ -48,7 +47,7 @@ final class Traces {
                 mayHaveDrawn();
             }
             if (kind == Kind.SET) {
-                addSetting(statement.name());
+                addSetting(statement.name(), statement.value());
             }
         }
     }
@@ -62,21 +61,30 @@ final class Traces {
                 || changes.has(Trait.RESOURCES)
                 || changes.has(Trait.COMPILED);
         hasChangedSettings |= changes.isKnown();
-        changes.localSettings().forEach(this::addSetting);
+        hasPlannedFunctions |= changes.has(Trait.PLANNED);
+        changes.localSettings().forEach(name -> addSetting(name, null));
+    }
+
+    /** Whether code with this footprint is harmless, and would leave nothing new. */
+    boolean covers(Footprint code) {
+        return code.equals(Footprint.NONE)
+                || (hasPlannedFunctions && code.equals(Footprint.PLANNED))
+                || (isPrivate && code.equals(Footprint.COMPILED));
     }
 
     /** The backend has these settings now. */
     void add(Map<String, String> settings) {
-        settings.keySet().forEach(this::addName);
+        settings.forEach(this::addName);
     }
 
-    private void addSetting(String name) {
+    private void addSetting(String name, @Nullable String value) {
         hasChangedSettings = true;
-        addName(name);
+        addName(name, value);
     }
 
-    private void addName(String name) {
-        isPrivate |= LASTING.contains(name) || name.startsWith("plpgsql.");
+    private void addName(String name, @Nullable String value) {
+        boolean changesNothing = name.equals(STANDARD_STRINGS) && "on".equals(value); // Rails sets it in each session.
+        isPrivate |= (LASTING.contains(name) && !changesNothing) || name.startsWith("plpgsql.");
         if (isCustom(name)) {
             mark(name);
         }
@@ -118,6 +126,11 @@ final class Traces {
     /** Whether statements may have been planned under other settings than the current ones. */
     boolean hasChangedSettings() {
         return hasChangedSettings;
+    }
+
+    /** Whether a function may have plans. PostgreSQL keeps them even if the columns of NEW or of a record have other types by now. */
+    boolean hasPlannedFunctions() {
+        return hasPlannedFunctions;
     }
 
     boolean hasShownProcessId() {

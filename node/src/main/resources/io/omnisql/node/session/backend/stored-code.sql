@@ -60,6 +60,7 @@ object (class, id, name, use, writes, tree) AS MATERIALIZED (
     FROM pg_event_trigger, unnest('{create, alter, drop, grant, revoke, reindex}'::name[]) AS verb WHERE evtevent <> 'login'),
 definition (name, use, source) AS (
   SELECT proname, use, source FROM routine
+  UNION ALL SELECT proname, use, 'keeps_plans(' FROM routine
   -- A search path can put a user's type before the built-in one of that name.
   UNION ALL SELECT proname, use, 'declare variable users_type' FROM routine
     WHERE source ~* (SELECT '\mdeclare\M.*\m(' || string_agg(typname, '|') || ')\M' FROM pg_type built_in

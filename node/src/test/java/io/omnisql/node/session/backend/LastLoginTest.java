@@ -1,0 +1,22 @@
+package io.omnisql.node.session.backend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class LastLoginTest {
+    @Test
+    void checkOfALaterLoginDoesNotCountForABackendWithEarlierDefaults() {
+        var last = new LastLogin();
+
+        last.set(new LastLogin.Checked(kindWithDefaults(2), 1, Map.of(), Answer.NONE, Answer.NONE));
+
+        assertThat(last.checkedFor(kindWithDefaults(1))).isNull();
+    }
+
+    private static SessionKind kindWithDefaults(long defaults) {
+        return new SessionKind(Map.of(), new Origin("role", "database", Map.of()), defaults, Set.of());
+    }
+}
