@@ -144,39 +144,34 @@ public final class StoredCode {
 
     private static Map<String, Footprint> builtIn() {
         Map<String, Footprint> functions = new HashMap<>();
-        for (String lock :
-                List.of("pg_advisory%s", "pg_advisory%s_shared", "pg_try_advisory%s", "pg_try_advisory%s_shared")) {
-            functions.put(
-                    lock.formatted("_lock"), Footprint.of(Trait.ADVISORY_LOCK, Trait.SESSION_LOCK, Trait.RESOURCES));
-            functions.put(lock.formatted("_xact_lock"), Footprint.of(Trait.ADVISORY_LOCK));
-        }
-        for (String suffix : List.of("", "_shared", "_all")) {
-            functions.put("pg_advisory_unlock" + suffix, Footprint.of(Trait.RELEASES));
-        }
-        for (String input : List.of("query", "table", "schema", "database")) {
-            functions.put(input + "_to_xml", Footprint.of(Reason.DYNAMIC_SQL));
-            functions.put(input + "_to_xml_and_xmlschema", Footprint.of(Reason.DYNAMIC_SQL));
-        }
-        for (String verb : List.of("get", "get_binary", "peek", "peek_binary")) {
-            functions.put("pg_logical_slot_" + verb + "_changes", Footprint.of(Trait.SLOT));
-        }
-        for (String verb : List.of("create_logical", "copy_logical", "drop")) {
-            functions.put("pg_" + verb + "_replication_slot", Footprint.of(Trait.SLOT));
-        }
-        functions.put("pg_replication_slot_advance", Footprint.of(Trait.SLOT));
-        functions.put("ts_stat", Footprint.of(Reason.DYNAMIC_SQL));
-        functions.put("ts_rewrite", Footprint.of(Reason.DYNAMIC_SQL));
-        for (String name : List.of("setseed", "isn_weak", "pg_replication_origin_session_setup", "pg_backup_start")) {
-            functions.put(name, Footprint.of(Reason.FOREIGN_CODE));
+        for (SpecialFunction kind : SpecialFunction.values()) {
+            Footprint footprint = footprintOf(kind);
+            if (!footprint.equals(Footprint.NONE)) {
+                kind.names().forEach(name -> functions.put(name, footprint));
+            }
         }
         functions.put("postgres_fdw_handler", Footprint.of(Trait.FOREIGN_WRITE));
         functions.put(
                 "irreversible", Footprint.of(Trait.IRREVERSIBLE)); // Stands for the functions that the catalog names.
         functions.put("keeps_plans", Footprint.PLANNED); // The catalog's query lets each function call it.
-        functions.put("pg_backend_pid", Footprint.of(Trait.PROCESS_ID));
-        functions.put("currval", Footprint.of(Trait.LAST_VALUE));
-        functions.put("lastval", Footprint.of(Trait.LAST_VALUE));
-        functions.put("set_limit", Footprint.of(Trait.SETTINGS));
         return Map.copyOf(functions);
+    }
+
+    private static Footprint footprintOf(SpecialFunction kind) {
+        return switch (kind) {
+            case SESSION_LOCK -> Footprint.of(Trait.ADVISORY_LOCK, Trait.SESSION_LOCK, Trait.RESOURCES);
+            case TRANSACTION_LOCK -> Footprint.of(Trait.ADVISORY_LOCK);
+            case UNLOCK -> Footprint.of(Trait.RELEASES);
+            case DYNAMIC_SQL -> Footprint.of(Reason.DYNAMIC_SQL);
+            case REPLICATION_SLOT -> Footprint.of(Trait.SLOT);
+            case SEED, HIDDEN_STATE -> Footprint.of(Reason.FOREIGN_CODE);
+            case SETTING -> Footprint.of(Trait.SETTINGS);
+            case PROCESS_ID -> Footprint.of(Trait.PROCESS_ID);
+            case LAST_VALUE -> Footprint.of(Trait.LAST_VALUE);
+            // These depend on their context; see RowlessEffects and Source.
+            case NEXT_VALUE, SET_VALUE, NOTIFY, TRANSACTION_ID -> Footprint.NONE;
+            // A transaction keeps its backend, and so does a session that listens or has set a seed.
+            case LARGE_OBJECT, TRANSACTION_TIME, SNAPSHOT_EXPORT, CHANNELS, RANDOM -> Footprint.NONE;
+        };
     }
 }
