@@ -54,7 +54,6 @@ import org.jspecify.annotations.Nullable;
 public final class Across implements AutoCloseable {
     private static final Duration MOVE_MAX = Duration.ofSeconds(10);
     private static final int REWRITES_MAX = 3;
-    private static final int NO_CURSOR = Integer.MAX_VALUE;
     private static final String FIND_CURSOR = "SELECT FROM pg_catalog.pg_cursors WHERE name = $1";
     private static final String SERVER_FUNCTIONS =
             "SELECT name FROM omnisql.server_function WHERE name = ANY ($1::pg_catalog.name[])";
@@ -73,8 +72,8 @@ public final class Across implements AutoCloseable {
     private StatementSnapshot snapshot = StatementSnapshot.none();
     private @Nullable String token;
 
-    /** The number of the client's savepoints outside its outermost cursor. That cursor must survive a rollback to any further one. */
-    private int cursorDepth = NO_CURSOR;
+    /** Whether the transaction of the router's PostgreSQL may have a cursor, which must survive an error within a savepoint of the client. */
+    private boolean hasCursor;
 
     /** For one client. */
     public Across(
@@ -116,7 +115,7 @@ public final class Across implements AutoCloseable {
                 }
             }
         }
-        int usualDepth = cursorDepth;
+        boolean hadCursor = hasCursor;
         targets.heldCursors().reserve(1);
         try {
             return targets.inOwnEngine(() -> {
@@ -125,7 +124,7 @@ public final class Across implements AutoCloseable {
                 return holder;
             });
         } finally {
-            cursorDepth = usualDepth;
+            hasCursor = hadCursor;
             targets.heldCursors().reserve(0);
         }
     }
@@ -262,10 +261,11 @@ public final class Across implements AutoCloseable {
         Map<String, String> forGroups = forGroups(request);
         boolean isHeld = HeldCursors.isDeclaredBy(request.outline());
         if (engine.backend().status() == 'I') {
-            engine.backend().execute(isHeld ? "BEGIN READ ONLY" : "BEGIN");
+            engine.backend()
+                    .execute(isHeld ? "BEGIN READ ONLY" : transaction.isReadOnly() ? "BEGIN" : "BEGIN READ WRITE");
             relay.beginTransaction(engine);
             transaction.storedTimes().beginInRouter();
-            cursorDepth = NO_CURSOR;
+            hasCursor = false;
         }
         relay.listenTo(engine);
         checkCallsUnderHandlers(engine.backend(), blocks.reachOf(request));
@@ -303,14 +303,12 @@ public final class Across implements AutoCloseable {
                     engine,
                     new Relay.Activity(
                             transaction, forGroups, OwnWrites.ofStatement(request.outline(), reach), ids, snapshot),
-                    transaction.savepointCount() > cursorDepth
-                            ? () -> relay.inSavepoint(engine.backend(), work)
-                            : work);
+                    hasCursor && transaction.hasSavepoints() ? () -> relay.inSavepoint(engine.backend(), work) : work);
         } finally {
             noteDraws(reach);
         }
         if (staysOpen(request)) {
-            cursorDepth = Math.min(cursorDepth, transaction.savepointCount());
+            hasCursor = true;
         }
         if (!request.outline().isPlainRead() && !request.outline().isPlainWrite()) {
             checkUnchanged(engine.backend());

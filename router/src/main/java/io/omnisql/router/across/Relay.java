@@ -240,6 +240,9 @@ final class Relay {
         boolean locks =
                 sql.startsWith("DECLARE ") && OwnWrites.LOCKS.matcher(sql).find();
         try {
+            if (type == 'Q' && sql.startsWith("DECLARE ")) { // postgres_fdw opens all other cursors by Parse and Bind.
+                throw Sql.unsupported("ANALYZE cannot run across groups", "Send it as a statement of its own.");
+            }
             target = admit(group, name, sql);
             admitted = activity().writes.admit(activity(), target, sql, !name.isEmpty());
             sent = activity().ids.forGroup(target, name, forGroup(group, admitted.sql()));

@@ -4,6 +4,7 @@ import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.catalog.Catalog;
+import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.catalog.HistoryEntry;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Range;
@@ -81,6 +82,14 @@ public final class SchemaChange implements AutoCloseable {
     /** The rows of a query of the router's own catalogs, in a transaction that has run the definitions so far. */
     public List<Row> preview(String query) throws IOException {
         return engine.rehearse(entry(), change.layout().version(), session -> session.execute(query));
+    }
+
+    /** Reads the router's copy of the schema after the definitions up to a mark and one more statement, and rolls back. */
+    <T> T tryAfter(Mark after, HistoryEntry.Step statement, Groups.Work<T> read) throws IOException {
+        List<HistoryEntry.Step> tried = new ArrayList<>(steps.subList(0, after.steps));
+        tried.add(statement);
+        return engine.rehearse(
+                new HistoryEntry(login, change.roles(), tried), change.layout().version(), read);
     }
 
     /** Commits the client's transactions with the history. Returns as {@link TwoPhaseCommit#run}. */

@@ -8,6 +8,8 @@ public enum Feature {
     ROW_VERSION,
     /** ONLY before a table. */
     ONLY,
+    /** TABLESAMPLE, which PostgreSQL ignores for foreign partitions. */
+    SAMPLE,
     /** SKIP LOCKED or NOWAIT. */
     NO_WAIT,
     /** OVERRIDING USER VALUE. */

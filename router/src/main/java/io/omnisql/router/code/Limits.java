@@ -216,6 +216,7 @@ public final class Limits {
         refuse(called, Feature.ROW_ADDRESS, "system columns");
         refuse(called, Feature.ROW_VERSION, "system columns");
         refuse(called, Feature.ONLY, "ONLY");
+        refuse(called, Feature.SAMPLE, "TABLESAMPLE");
         refuse(called.subList(1, called.size()), Feature.NO_WAIT, "SKIP LOCKED or NOWAIT");
         refuse(called, Feature.CATALOG, "catalogs or the state of a sequence");
         refuse(called, Feature.IGNORED_IDENTITY, "OVERRIDING USER VALUE");

@@ -458,6 +458,7 @@ final class UsageScanner {
             case "current_catalog" -> mark(Feature.CATALOG);
             case "omnisql_volatile" -> mark(Feature.VOLATILE);
             case "current_timestamp", "current_time", "localtimestamp", "localtime" -> time();
+            case "tablesample" -> mark(Feature.SAMPLE);
             case "nowait" -> mark(Feature.NO_WAIT);
             case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));
             case "others" -> mark(Feature.CATCH_ALL, previous.equals("when") || previous.equals("or"));

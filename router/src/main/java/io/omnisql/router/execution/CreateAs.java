@@ -145,7 +145,10 @@ final class CreateAs {
                 runInFirstGroup(relation.hasData() ? empty.described() : empty).orElseThrow(Refusal::moved);
         Row created = first().row(CREATED, earlier);
         repeatElsewhere(relation, created);
-        return relation.hasData() ? fill(request, relation, arguments, created) : tag;
+        if (relation.hasData()) {
+            return fill(request, relation, arguments, created);
+        }
+        return executes ? "SELECT 0" : tag; // PostgreSQL runs a prepared query even WITH NO DATA, for no rows.
     }
 
     /** The new table must not hide one that the query names, so it may have another name meanwhile. */

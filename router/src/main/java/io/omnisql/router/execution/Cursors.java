@@ -6,6 +6,8 @@ import io.omnisql.router.state.Targets;
 import io.omnisql.router.transaction.Blocks;
 import io.omnisql.router.transaction.StatementSnapshot;
 import io.omnisql.router.transaction.Subtransaction;
+import io.omnisql.router.wire.Rejected;
+import io.omnisql.router.wire.Sql;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +78,13 @@ final class Cursors {
     SettingChanges changes(String name) {
         Cursor cursor = open.get(name);
         return cursor == null ? SettingChanges.NONE : cursor.changes;
+    }
+
+    /** Without SCROLL, PostgreSQL reads backward if the plan can. A plan with foreign tables cannot. */
+    RuntimeException explained(String name, Rejected error) {
+        return !holder(name).isInGroup() && error.error().message().equals("cursor can only scan forward")
+                ? Sql.unsupported("across groups, a cursor needs SCROLL to read backward", "Declare it with SCROLL.")
+                : error;
     }
 
     void closePortal(String name) {

@@ -29,6 +29,7 @@ import io.omnisql.router.statement.Tokens;
 import io.omnisql.router.transaction.Blocks;
 import io.omnisql.router.transaction.StatementSnapshot;
 import io.omnisql.router.wire.Channel;
+import io.omnisql.router.wire.Rejected;
 import io.omnisql.router.wire.Sql;
 import io.omnisql.router.wire.Work;
 import java.io.IOException;
@@ -511,7 +512,11 @@ public final class Dispatcher implements AutoCloseable {
     /** Works on the cursor or the portal with this name. */
     public void continueWith(String name, CursorWork work) throws IOException {
         blocks.begun().ifPresent(open -> open.scans().checkLocks(cursors.snapshot(name)));
-        runInHolder(name, work);
+        try {
+            runInHolder(name, work);
+        } catch (Rejected e) {
+            throw cursors.explained(name, e);
+        }
     }
 
     private void runInHolder(String name, CursorWork work) throws IOException {

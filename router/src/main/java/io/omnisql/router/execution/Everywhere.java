@@ -2,11 +2,13 @@ package io.omnisql.router.execution;
 
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.HistoryEntry;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.change.CodeBlock;
+import io.omnisql.router.change.RangeErrors;
 import io.omnisql.router.change.SchemaChange;
 import io.omnisql.router.change.SequenceBlocks;
 import io.omnisql.router.change.UnvalidatedKeys;
@@ -31,6 +33,7 @@ import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Rejected;
 import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;
+import io.omnisql.router.wire.Work;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -131,7 +134,9 @@ final class Everywhere {
                         join(transaction, layout, SessionParameters.with(unguarded(), Modes.GUARDS_CODE, "on"));
                 checkEvaluation(request.statement(), all.firstEntry().getValue(), transaction);
                 if (isDefinition) {
-                    define(all, request, transaction.change());
+                    asWithoutRanges(request, transaction.change(), () -> define(all, request, transaction.change()));
+                } else if (changes) {
+                    asWithoutRanges(request, transaction.change(), () -> runIn(all.values(), request));
                 } else {
                     runIn(all.values(), request);
                 }
@@ -149,6 +154,20 @@ final class Everywhere {
             throw e;
         } catch (IOException | SqlFailure e) {
             client.takeBack(start);
+            throw e;
+        }
+    }
+
+    /** Runs DDL, and refuses it if it fails only because of ranges. */
+    private void asWithoutRanges(Request request, SchemaChange change, Work work) throws IOException {
+        var errors = new RangeErrors(change);
+        try {
+            work.run();
+        } catch (Rejected | SqlFailure e) {
+            SqlError error = e instanceof Rejected rejected ? rejected.error() : ((SqlFailure) e).error();
+            if (RangeErrors.isSuspect(error)) {
+                errors.check(step(request, targets.control().backend()), error);
+            }
             throw e;
         }
     }
@@ -219,7 +238,7 @@ final class Everywhere {
                 SchemaChange change = transaction.change();
                 Map<String, String> forDefinitions = SessionParameters.with(unguarded(), Modes.GUARDS_CODE, "on");
                 SortedMap<Integer, Target> all = join(transaction, change.layout(), forDefinitions);
-                spread(all, change, () -> {
+                Original inFirstGroup = () -> {
                     Target first = transaction.join(Layout.FIRST_GROUP, settings.forServers());
                     List<Prepared> definitions = record(first, request, reach, change);
                     var _ = transaction.join(Layout.FIRST_GROUP, forDefinitions);
@@ -227,7 +246,8 @@ final class Everywhere {
                         checkEvaluation(definition, first, transaction);
                     }
                     return definitions;
-                });
+                };
+                asWithoutRanges(request, change, () -> spread(all, change, inFirstGroup));
                 for (Target target : all.values()) {
                     target.backend().execute(PROTECT);
                 }

@@ -16,12 +16,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
 
-/** Gives violations of constraints the names that the client knows, in place of those of a range. Thread-safe. */
+/** Gives errors the names that the client knows, in place of those of a range. Thread-safe. */
 final class RangeNames {
     private static final Logger LOG = Logger.getLogger(RangeNames.class);
     private static final int RANGES_MAX = 1_000;
-    private static final Pattern RANGE = Pattern.compile("\"(t\\d{1,18}_r(\\d{1,18}))[_\"]");
-    private static final Pattern QUOTED = Pattern.compile("\"([^\"]++)\"");
+    private static final Pattern RANGE = Pattern.compile("(?:\"|table )(t\\d{1,18}_r(\\d{1,18}))(?:[_\"]|$)");
+
+    /** A name in quotes, or at the end as in "permission denied for table". */
+    private static final Pattern NAME = Pattern.compile("\"[^\"]++\"|(?<=table )\\w++$");
 
     /** The schema, the range, its indexes and the foreign keys to it. */
     private static final String NAMES = """
@@ -47,17 +49,16 @@ final class RangeNames {
         Map<Character, String> fields = BackendMessage.fields(error);
         String message = fields.getOrDefault('M', "");
         Matcher range = RANGE.matcher(message);
-        if (!fields.getOrDefault('C', "").startsWith("23") || !range.find()) {
+        if (!range.find()) {
             return error;
         }
         try {
             Map<String, String> names = namesOf(range.group(1), Long.parseLong(range.group(2)));
             fields.replaceAll((code, text) -> "stn".indexOf(code) >= 0 ? names.getOrDefault(text, text) : text);
-            fields.put(
-                    'M',
-                    QUOTED.matcher(message)
-                            .replaceAll(name -> Matcher.quoteReplacement(
-                                    '"' + names.getOrDefault(name.group(1), name.group(1)) + '"')));
+            fields.put('M', NAME.matcher(message).replaceAll(found -> {
+                String name = found.group().replace("\"", "");
+                return Matcher.quoteReplacement(found.group().replace(name, names.getOrDefault(name, name)));
+            }));
             return Errors.of(fields);
         } catch (SqlFailure e) {
             LOG.debugf("An error keeps the names of its range: cause=%s", e.getMessage());

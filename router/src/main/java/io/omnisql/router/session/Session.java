@@ -81,6 +81,7 @@ final class Session implements AutoCloseable {
     private final Blocks blocks;
     private final FunctionCalls functionCalls;
     private final RangeNames rangeNames;
+    private final NullKeys nullKeys;
     private final Memory.Account memory;
     private final Map<String, Bound> bound = new HashMap<>();
     private long boundBytes;
@@ -99,6 +100,7 @@ final class Session implements AutoCloseable {
         this.blocks = dispatcher.blocks();
         this.functionCalls = new FunctionCalls(dispatcher, shared.types(), client);
         this.rangeNames = rangeNames;
+        this.nullKeys = new NullKeys(shared.catalog());
         this.memory = shared.memory().new Account();
     }
 
@@ -144,7 +146,7 @@ final class Session implements AutoCloseable {
         if (dispatcher.isLost()) {
             throw new SqlFailure(Errors.STATE_LOST);
         }
-        client.write(rangeNames.translated(ClientErrors.explained(error, blocks.fail())));
+        client.write(nullKeys.explained(rangeNames.translated(ClientErrors.explained(error, blocks.fail()))));
         client.flush();
         return false;
     }
@@ -191,7 +193,7 @@ final class Session implements AutoCloseable {
                 byte[] one = Arrays.copyOfRange(
                         sql, spans.get(i).commentsStart(), spans.get(i).end());
                 var statement = Prepared.of("", one, List.of());
-                dispatcher.run(Request.simple(statement), i == spans.size() - 1);
+                dispatcher.run(Request.simple(statement), spans.size() == 1); // Even the last of several is in a block.
             }
         }
         blocks.sync();

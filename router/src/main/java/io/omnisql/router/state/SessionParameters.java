@@ -54,6 +54,12 @@ public final class SessionParameters {
               AND name !~ '^(transaction_(isolation|read_only|deferrable)|plan_cache_mode|idle_session_timeout)$'
             UNION ALL SELECT 'role', pg_catalog.current_setting('role')""";
 
+    /** A module such as plpgsql can reserve a setting for superusers. pg_settings is slow, so it is read only for those that a module defines. */
+    private static final String CUSTOM = """
+            SELECT name, pg_catalog.current_setting(name, true) FROM pg_catalog.unnest($1::pg_catalog.text[]) AS name
+            WHERE CASE WHEN 'NO_SHOW_ALL' <> ALL (pg_catalog.pg_settings_get_flags(name))
+                       THEN name IN (SELECT name FROM pg_catalog.pg_show_all_settings() WHERE context = 'user') ELSE true END""";
+
     private static final String OF_ROLE_AND_DATABASE = """
             SELECT split_part(unnest(setconfig), '=', 1) FROM pg_catalog.pg_db_role_setting
             WHERE setrole IN (SELECT oid FROM pg_catalog.pg_roles WHERE rolname = session_user UNION ALL SELECT 0)""";
@@ -303,7 +309,7 @@ public final class SessionParameters {
 
     /** Forgets the names that PostgreSQL does not know: values such as host names only look like settings. */
     private void readCustom() throws IOException {
-        custom = valuesIn(control, customNames);
+        custom = byName(control.query(CUSTOM, Sql.array(List.copyOf(customNames))));
         customNames.retainAll(custom.keySet());
     }
 

@@ -14,6 +14,7 @@ import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
+import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.wire.Channel;
@@ -211,6 +212,9 @@ public final class Blocks {
     public void run(Request request) throws IOException {
         Prepared statement = request.statement();
         String name = statement.outline().lastName();
+        if (isImplicit && statement.action() != Action.BEGIN && statement.action() != Action.TRANSACTION_MODE) {
+            endImplicitBefore(statement);
+        }
         switch (statement.action()) {
             case BEGIN -> {
                 boolean wasImplicit = isImplicit;
@@ -229,6 +233,17 @@ public final class Blocks {
                     throw e;
                 }
             }
+        }
+    }
+
+    /** PostgreSQL has no block here. So it refuses savepoints and AND CHAIN, and warns of COMMIT and ROLLBACK. The control session then does too. */
+    private void endImplicitBefore(Prepared statement) throws IOException {
+        Outline outline = statement.outline();
+        int last = outline.words().size() - 1;
+        if (statement.action() == Action.COMMIT && !(outline.has(last - 1, "and") && outline.has(last, "chain"))) {
+            sync();
+        } else {
+            end(() -> control.runOwn("ROLLBACK"));
         }
     }
 

@@ -63,8 +63,10 @@ public final class Transaction {
             return isolation.equals("serializable");
         }
 
-        String begin() {
-            return "BEGIN ISOLATION LEVEL " + isolation + (isReadOnly ? " READ ONLY" : "")
+        /** For a session with these settings. */
+        String begin(Map<String, String> settings) {
+            String writable = "on".equals(settings.get("default_transaction_read_only")) ? " READ WRITE" : "";
+            return "BEGIN ISOLATION LEVEL " + isolation + (isReadOnly ? " READ ONLY" : writable)
                     + (isDeferrable ? " DEFERRABLE" : "");
         }
     }
@@ -387,7 +389,7 @@ public final class Transaction {
             Target target = targets.group(group);
             try {
                 target.settings().apply(settings);
-                target.backend().execute(mode.begin());
+                target.backend().execute(mode.begin(settings));
                 return new Part(target);
             } catch (IOException e) {
                 if (attempt == 2) {
@@ -508,11 +510,6 @@ public final class Transaction {
         groupOfId = OptionalInt.of(group);
     }
 
-    /** The number of the client's open savepoints. */
-    public int savepointCount() {
-        return savepoints.size();
-    }
-
     /** Whether the client has an open savepoint. */
     public boolean hasSavepoints() {
         return !savepoints.isEmpty();
@@ -542,6 +539,11 @@ public final class Transaction {
     /** The change of the schema, if one has begun. */
     public Optional<SchemaChange> begunChange() {
         return Optional.ofNullable(change);
+    }
+
+    /** Whether it is READ ONLY. */
+    public boolean isReadOnly() {
+        return mode.isReadOnly();
     }
 
     /** Whether its isolation level is SERIALIZABLE. */

@@ -90,6 +90,31 @@ BEGIN
     FROM pg_attribute WHERE attrelid = old.relation AND attnum = ANY (primary_key) HAVING count(*) > 0));
 END $$;
 
+-- PostgreSQL fires a statement trigger once for all rows that the actions of foreign keys change. Across groups it would fire for each range or row.
+CREATE FUNCTION omnisql.refuse_cascade() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  PERFORM omnisql.raise_refusal(format('a foreign key to table %s would fire a statement trigger several times across groups', tg_relid::regclass),
+                                'Send one statement for each shard key.');
+END $$;
+
+-- Runs after the tables have been replaced. The bits of tgtype: 1 ROW, 8 DELETE, 16 UPDATE.
+CREATE FUNCTION omnisql.guard_cascades() RETURNS void LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+  WITH RECURSIVE action AS (
+    SELECT oid AS key, confrelid AS referenced, confkey, event, conrelid AS changed, CASE WHEN event = 8 AND kind = 'c' THEN 8 ELSE 16 END AS change
+    FROM pg_constraint, LATERAL (VALUES (8, confdeltype), (16, confupdtype)) AS actions (event, kind) WHERE contype = 'f' AND kind IN ('c', 'n', 'd')
+  ), cascade AS (
+    TABLE action
+    UNION
+    SELECT c.key, c.referenced, c.confkey, c.event, a.changed, a.change FROM cascade c JOIN action a ON (a.referenced, a.event) = (c.changed, c.change)
+  )
+  SELECT omnisql.run_all(ARRAY(
+    SELECT DISTINCT format('CREATE TRIGGER omnisql_cascade_%s_%s BEFORE %s ON %s EXECUTE FUNCTION omnisql.refuse_cascade()', key, event,
+      CASE event WHEN 8 THEN 'DELETE' ELSE 'UPDATE OF ' || (
+        SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute WHERE attrelid = referenced AND attnum = ANY (confkey)) END, successor)
+    FROM cascade JOIN omnisql.replaced ON original = referenced
+    JOIN pg_trigger ON tgrelid = changed AND tgtype & 1 = 0 AND tgtype & change > 0 AND tgenabled IN ('O', 'A')))
+$$;
+
 -- The servers are the router itself, which passes each statement to the client's own session in the group.
 CREATE FUNCTION omnisql.connect(layout jsonb, socket_folder text, port int) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -125,4 +150,5 @@ BEGIN
     UNION ALL
     SELECT (c.oid, nspname, relname, relkind, false, false)::omnisql.client_table
     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'm')) AS t;
+  PERFORM omnisql.guard_cascades();
 END $$;

@@ -16,6 +16,16 @@ BEGIN
       SELECT FROM pg_inherits JOIN pg_attribute ON (attrelid, attname) = (inhrelid, a.attname) JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
       WHERE inhparent = d.adrelid AND pg_get_expr(adbin, adrelid) <> pg_get_expr(d.adbin, d.adrelid))
   ) AS missed (owner, object) ON owner = relation;
+  -- The other table would have rows outside group 1, and take the place of the sharded one in triggers and errors.
+  PERFORM omnisql.unsupported(format('sharded table %s cannot be a partition', relation), 'Copy its rows into a new partition.')
+  FROM omnisql.sharded_table JOIN pg_inherits i ON inhrelid = relation WHERE age(i.xmin) <= 0;
+  -- System columns have negative numbers.
+  PERFORM omnisql.unsupported(format('%s of sharded table %s uses a system column, but each range has its own', object, relation), 'Use a constant.')
+  FROM omnisql.sharded_table JOIN (
+    SELECT conrelid, format('constraint %I', conname), conbin FROM pg_constraint WHERE age(xmin) <= 0
+    UNION ALL SELECT adrelid, 'a generated column', adbin FROM pg_attrdef WHERE age(xmin) <= 0
+    UNION ALL SELECT tgrelid, format('trigger %I', tgname), tgqual FROM pg_trigger WHERE age(xmin) <= 0
+  ) AS expressions (owner, object, tree) ON owner = relation WHERE tree::text ~ ':varattno -';
 END $$;
 
 -- PostgreSQL moves a row to another partition as a DELETE and an INSERT, and fires the triggers of those.
