@@ -37,6 +37,8 @@ WHAT
                real applications and libraries, such as Django and Hibernate, on a local cluster
   regression FOLDER [NAME...]
                PostgreSQL's own regression tests. FOLDER contains PostgreSQL's sources
+  sharded-regression FOLDER [NAME...]
+               those for queries, writes, triggers and PL/pgSQL through a router, with sharded tables
   terraform    checks of terraform/ and gcp/; needs no cloud account
   helm         checks of the Helm chart; needs no Kubernetes cluster
   compose      checks of compose.yaml; needs Docker and the images (images/build.sh)
@@ -72,7 +74,7 @@ what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
   standard | all | fast | lint | java | programs | deployment | simulate | fuzz | soak | cluster | sharding | upgrade | random-sql | e2e | \
-    random-sharding | compatibility | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
+    random-sharding | compatibility | terraform | helm | compose | vm | console | tour | applications | regression | sharded-regression) what=$1 && shift ;;
   -D* | --no-lint | "") ;;
   *)
     usage >&2
@@ -105,6 +107,7 @@ case "$what" in
   console) exec "$root/scripts/check-console.sh" test ;;
   vm) exec "$root/gcp/vm/emulate.sh" check ;;
   regression) exec "$root/scripts/check-regression.sh" "$@" ;;
+  sharded-regression) exec "$root/scripts/check-sharded-regression.sh" "$@" ;;
   applications) exec "$root/scripts/check-applications.sh" "$@" ;;
 esac
 
