@@ -8,6 +8,11 @@ stage_cluster() {
   OMNISQL_TEST_POSTGRES_VERSION=$version ./run-tests.sh cluster "-Dfailsafe.excludes=$(excluded)"
 }
 
+stage_sharding() {
+  install_postgresql
+  OMNISQL_TEST_POSTGRES_VERSION=$version ./run-tests.sh sharding "-Dfailsafe.excludes=$(excluded)"
+}
+
 stage_upgrade() {
   install_postgresql
   ./run-tests.sh upgrade

@@ -35,6 +35,7 @@ STEPS = {
     **{stage: Step(stage) for stage in ("lint", "programs", "deployment", "upgrade")},
     "java": Step("java", skips_by_version=True),
     **{f"{stage}-{version}": Step(stage, version, skips_by_version=True) for version in (18, 19) for stage in ("formats", "cluster")},
+    "sharding-18": Step("sharding", 18, skips_by_version=True),
     **{stage: Step(stage) for stage in ("kubernetes", "rehearsal", "testcontainers", "compose", "vm", "release", "simulate", "operator_soak")},
     **{f"campaign-{part}": Step("campaign") for part in range(1, 7)},
 }

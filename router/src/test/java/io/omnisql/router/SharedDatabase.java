@@ -93,6 +93,7 @@ record SharedDatabase(Path folder, TestDatabase database, TestRouter router) {
             }
             TestCluster.execute(
                     owner,
+                    "SELECT lo_unlink(oid) FROM pg_largeobject_metadata",
                     "CREATE SCHEMA public AUTHORIZATION pg_database_owner",
                     "GRANT USAGE ON SCHEMA public TO PUBLIC");
         }

@@ -70,10 +70,14 @@ BEGIN
       attidentity <> '' AND (seqrelid, attrelid, attnum::int) IN (SELECT objid, refobjid, refobjsubid FROM pg_depend WHERE deptype = 'i')
       OR (d.oid, seqrelid) IN (SELECT objid, refobjid FROM pg_depend WHERE classid = 'pg_attrdef'::regclass)
          AND pg_get_expr(adbin, adrelid) = format('nextval(%L::regclass)', seqrelid::regclass))));
-  -- The groups compute generated columns again, and here a ticket could make them fail.
+  -- The groups compute stored generated columns again, and here a ticket could make them fail.
   PERFORM omnisql.run_all(ARRAY(
     SELECT format('ALTER TABLE %s ALTER %I SET EXPRESSION AS (NULL)', name, attname) FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
-    WHERE attrelid = sharded.relation AND attgenerated <> '' AND typtype <> 'd'));
+    WHERE attrelid = sharded.relation AND attgenerated = 's' AND typtype <> 'd'));
+  -- LIKE has made NOT VALID constraints valid, and the planner would rely on them.
+  PERFORM omnisql.run_all(ARRAY(
+    SELECT format('ALTER TABLE %s ALTER %I DROP NOT NULL', name, attname)
+    FROM pg_constraint JOIN pg_attribute ON (attrelid, attnum) = (conrelid, conkey[1]) WHERE conrelid = old.relation AND contype = 'n' AND NOT convalidated));
   PERFORM omnisql.run_all(ARRAY(
     SELECT format('CREATE FOREIGN TABLE omnisql.%I PARTITION OF %s %s SERVER group_%s OPTIONS (schema_name %L, table_name %L, updatable %L)',
                   own_name, name, bounds, "group", remote_schema, coalesce(remote_name, own_name), is_updatable::text)

@@ -10,6 +10,9 @@ BEGIN
     SELECT t.tgrelid, format('trigger %I', t.tgname) FROM pg_trigger t JOIN pg_trigger part ON part.tgparentid = t.oid
     WHERE part.tgenabled <> t.tgenabled AND age(t.xmin) <= 0
     UNION ALL
+    SELECT inhparent, format('constraint %I', conname) FROM pg_constraint c JOIN pg_inherits ON inhrelid = conrelid
+    WHERE contype IN ('c', 'n') AND coninhcount = 0 AND age(c.xmin) <= 0
+    UNION ALL
     SELECT d.adrelid, format('column %I', a.attname)
     FROM pg_attrdef d JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.adrelid, d.adnum) AND a.attgenerated <> ''
     WHERE age(d.xmin) <= 0 AND EXISTS (
