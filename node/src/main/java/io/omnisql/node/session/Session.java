@@ -327,6 +327,8 @@ final class Session implements Link.Listener, Target.Owner {
             borrower.retain();
             current = new Surveying();
             var _ = state.lookUpDeferred()
+                    .transform(_ -> borrower.inspect(
+                            Preparation.callLimit(state.view(null).settings())))
                     .onComplete(_ -> handle(() -> {
                         count(state.pin());
                         current = new Ready(Transaction.NONE);

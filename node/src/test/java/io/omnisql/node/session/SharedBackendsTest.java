@@ -568,6 +568,32 @@ class SharedBackendsTest {
         assertThat(client.answer()).isEqualTo("Z[I]");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void statementThatWasNeverDescribedFailsAfterAChangeOfItsTypes(boolean isParsed, boolean leavesFirst)
+            throws Exception {
+        change(
+                "DROP TABLE IF EXISTS unseen",
+                "CREATE TABLE unseen AS SELECT 1::exact.int2 AS n",
+                "GRANT SELECT ON unseen TO PUBLIC");
+        WireClient other = open(LEADER);
+        WireClient client = open(LEADER);
+        client.run("PREPARE stable AS SELECT n FROM unseen");
+        if (isParsed) {
+            client.exchange(new Parse("mine", "TABLE unseen", List.of()), SYNC);
+        } else {
+            client.run("PREPARE mine AS TABLE unseen");
+        }
+
+        (leavesFirst ? other : client).run("SELECT 1");
+        change("ALTER TABLE unseen ADD m int");
+        other.run("SELECT 1");
+
+        assertThat(isParsed ? client.exchange(bind("mine"), EXECUTE, SYNC) : client.query("EXECUTE mine"))
+                .startsWith("E[0A000");
+        assertThat(client.value("EXECUTE stable")).isEqualTo("1");
+    }
+
     @Test
     void statementKeepsTheTypesOfItsParametersAndMayFetchFromALaterCursor() throws Exception {
         change("CREATE TABLE widened AS SELECT 1 AS n", "GRANT SELECT ON widened TO PUBLIC");
@@ -756,7 +782,7 @@ class SharedBackendsTest {
     @Test
     void equalStatementsStayPreparedUntilACatalogChanges() throws Exception {
         change("CREATE TABLE wide AS SELECT 1 AS a", "GRANT SELECT ON wide TO PUBLIC");
-        var parse = new Parse("same", "TABLE wide", List.of());
+        var parse = new Parse("same", "SELECT 'found' FROM wide WHERE a = $1", List.of());
         String time = "SELECT prepare_time FROM pg_prepared_statements WHERE name = 'same'";
         WireClient first = open(LEADER);
         WireClient second = open(LEADER);
@@ -765,27 +791,27 @@ class SharedBackendsTest {
         second.exchange(parse, SYNC);
         assertThat(first.value(time)).isEqualTo(second.value(time));
 
-        change("ALTER TABLE wide ADD b int DEFAULT 2");
+        change("ALTER TABLE wide ALTER a TYPE bigint");
         late.exchange(parse, SYNC);
         first.run("SELECT 1");
-        change("ALTER TABLE wide ADD c int DEFAULT 3");
+        change("ALTER TABLE wide ALTER a TYPE numeric");
 
-        assertThat(late.exchange(bind("same"), EXECUTE, SYNC)).contains("D[1|2|3]");
+        assertThat(late.exchange(bind("same", "1.0"), EXECUTE, SYNC)).contains("D[found]");
     }
 
     @Test
     void equalStatementsDoNotStayPreparedWhileACatalogIsChanging() throws Exception {
         change("CREATE TABLE growing AS SELECT 1 AS a", "GRANT SELECT ON growing TO PUBLIC");
         cluster.catalogVersion.set((int) Replication.CATALOG_CHANGING);
-        var parse = new Parse("same", "TABLE growing", List.of());
+        var parse = new Parse("same", "SELECT 'found' FROM growing WHERE a = $1", List.of());
         WireClient other = open(LEADER);
         WireClient first = open(LEADER);
         other.exchange(parse, SYNC);
         first.exchange(parse, SYNC);
 
-        TestCluster.execute(superuser, "ALTER TABLE growing ADD b int DEFAULT 2");
+        TestCluster.execute(superuser, "ALTER TABLE growing ALTER a TYPE numeric");
 
-        assertThat(other.exchange(bind("same"), EXECUTE, SYNC)).contains("D[1|2]");
+        assertThat(other.exchange(bind("same", "1.0"), EXECUTE, SYNC)).contains("D[found]");
     }
 
     @Test

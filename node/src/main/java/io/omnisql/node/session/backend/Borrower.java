@@ -78,7 +78,7 @@ public final class Borrower {
         if (server == null || pools == null) {
             return targets.open(site, limit);
         }
-        offer(); // Otherwise sessions at two servers could wait for each other.
+        offer(false); // Otherwise sessions at two servers could wait for each other.
         BackendPool pool = pools.at(targets.loop(), server);
         return run(new BackendRequest(targets, pools, pool, new Move(limit), timeout))
                 .andThen(_ -> retain());
@@ -134,11 +134,15 @@ public final class Borrower {
 
     /** The session is outside a transaction, and uses none of its backends now. The pools may take them until {@link #retain}. */
     public void offer() {
+        offer(true);
+    }
+
+    private void offer(boolean isIdle) {
         for (Site site : SITES) {
             Lease lease = leases.get(site);
             if (lease != null && !lease.isOffered() && lease.target().loss() == null) {
                 updateKind(lease);
-                lease.offer(tieTo(lease));
+                lease.offer(tieTo(lease, isIdle));
             }
         }
     }
@@ -177,13 +181,18 @@ public final class Borrower {
         lease.setKind(!isPrivate && known != null ? known.with(marks) : null);
     }
 
-    private Tie tieTo(Lease lease) {
+    private Tie tieTo(Lease lease, boolean isIdle) {
         Tie ofState = state.tieTo(lease.target());
         if (!lease.admitted().mayShare() || lease.admitted().isReserved()) {
             return Tie.PINNED;
         }
         if (ofState != Tie.NONE) {
             return ofState;
+        }
+        if (isIdle
+                && state.statements().needInspection()
+                && ResultTypes.areMissing(lease.target(), state.statements().all())) {
+            return Tie.UNKNOWN;
         }
         Traces traces = lease.target().traces();
         BackendPools all = Objects.requireNonNull(pools);
@@ -195,6 +204,15 @@ public final class Borrower {
             return Tie.ATTACHED;
         }
         return lease.isAnnounced() ? Tie.ANNOUNCED : Tie.NONE;
+    }
+
+    /** Asks the idle backends for what the session would otherwise lose with them. */
+    public Future<?> inspect(Duration limit) {
+        return Future.join(Stream.of(SITES)
+                .map(targets::get)
+                .filter(Objects::nonNull)
+                .map(target -> ResultTypes.read(target, state.statements().all(), limit))
+                .toList());
     }
 
     void gaveUp(Lease lease) {

@@ -25,6 +25,7 @@ public final class Prepared {
     private @Nullable Buffer parameters;
 
     private int @Nullable [] columns;
+    private boolean isInspected;
 
     private Prepared(Statement statement, @Nullable Buffer parse, @Nullable String sql) {
         this.statement = statement;
@@ -77,12 +78,23 @@ public final class Prepared {
         }
     }
 
+    /** Whether it may have result types that only its backend knows. */
+    public boolean needsInspection() {
+        return columns == null && !isInspected && hasOwnColumns();
+    }
+
+    /** The node has asked its backend for the result types, which are null if it has none. */
+    public void inspected(int @Nullable [] types) {
+        isInspected = true;
+        columns = types;
+    }
+
     /** Those of FETCH and EXECUTE belong to a cursor or statement that may not exist at the time of a copy. */
     private boolean hasOwnColumns() {
         return statement.kind() != Statement.Kind.CURSOR && statement.kind() != Statement.Kind.EXECUTE;
     }
 
-    /** Whether the client knows any of its types. */
+    /** Whether the client may rely on any of its types. */
     public boolean isDescribed() {
         return parameters != null || columns != null;
     }

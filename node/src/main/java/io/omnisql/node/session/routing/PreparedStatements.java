@@ -18,6 +18,7 @@ public final class PreparedStatements {
 
     private long bytes;
     private int uncopyable;
+    private boolean mayNeedInspection;
 
     /** No statements yet. */
     public PreparedStatements(MemoryBudget budget) {
@@ -63,6 +64,12 @@ public final class PreparedStatements {
         return uncopyable == 0;
     }
 
+    /** Whether a statement {@link Prepared#needsInspection}. After a no it searches only when there is a new one with a name. */
+    public boolean needInspection() {
+        mayNeedInspection = mayNeedInspection && byName.values().stream().anyMatch(Prepared::needsInspection);
+        return mayNeedInspection;
+    }
+
     /** Whether the session may define more statements. */
     public boolean hasRoom() {
         return bytes < budget.bytesMax() / SESSION_SHARE && !budget.isExhausted();
@@ -76,6 +83,7 @@ public final class PreparedStatements {
 
     private @Nullable Prepared replace(String name, @Nullable Prepared definition) {
         Prepared earlier = definition == null ? byName.remove(name) : byName.put(name, definition);
+        mayNeedInspection |= definition != null && !name.isEmpty();
         count(earlier, -1);
         count(definition, 1);
         return earlier;
