@@ -200,6 +200,22 @@ class FailsClosedIT {
         assertOutcome(script, outcome);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            SELECT       => INSERT INTO entry SELECT key FROM item WHERE n < 0     => 42501
+            INSERT       => INSERT INTO entry SELECT key FROM item WHERE n < 0     => 0
+            INSERT (key) => INSERT INTO entry SELECT key FROM item                 => 2
+            INSERT       => SELECT n FROM item WHERE EXISTS (TABLE entry LIMIT 0)  => 42501
+            SELECT       => DELETE FROM entry WHERE key IN (SELECT -n FROM item)   => 42501
+            """)
+    void privilegesCountAlsoWhereNoRowReachesAGroup(String privilege, String statement, String outcome)
+            throws SQLException {
+        assertOutcome(
+                "BEGIN; GRANT SELECT ON item TO visitor; GRANT %s ON entry TO visitor; SET ROLE visitor; %s"
+                        .formatted(privilege, statement),
+                outcome);
+    }
+
     @Test
     void clientGetsTheNoticesOfAllGroupsOnceAndUpToALimit() throws SQLException {
         assertThat(warningsOf("INSERT INTO reading VALUES (1), (150), (250)"))

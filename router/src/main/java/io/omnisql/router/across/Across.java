@@ -458,7 +458,7 @@ public final class Across implements AutoCloseable {
         boolean isOwn = !relay.hasFailed()
                 && (error.sqlState().matches("42...|0A000")
                         || error.message().matches("foreign table .* does not allow .*"));
-        if (!isOwn || error.message().matches("permission denied for (view|schema) .*")) {
+        if (!isOwn || error.message().matches("permission denied for (table|view|schema) .*")) {
             return relay.withFieldsOfGroup(rejected);
         }
         return new SqlFailure(new SqlError(

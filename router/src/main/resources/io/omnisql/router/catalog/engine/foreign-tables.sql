@@ -62,7 +62,13 @@ BEGIN
   EXECUTE format('CREATE TABLE %s (LIKE %s INCLUDING DEFAULTS INCLUDING GENERATED) PARTITION BY %s', name, old.relation,
                  format(CASE WHEN sharded.id IS NULL AND primary_key IS NULL THEN 'LIST ((%I IS NULL))' ELSE 'RANGE (%I)' END, key));
   INSERT INTO omnisql.replaced VALUES (name::regclass, old.relation);
-  EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO PUBLIC', name); -- The groups check the rights.
+  -- The groups check the privileges too, but only of what reaches them. An INSERT without rows does not.
+  PERFORM omnisql.run_all(ARRAY(
+    SELECT format('GRANT %s %s ON %s TO %s', privilege_type, columns, name, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
+    FROM (SELECT '', coalesce(relacl, acldefault('r', relowner)) FROM pg_class WHERE oid = old.relation
+          UNION ALL
+          SELECT format('(%I)', attname), attacl FROM pg_attribute WHERE attrelid = old.relation AND NOT attisdropped) AS lists (columns, acl), aclexplode(acl)
+    WHERE privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE')));
   PERFORM omnisql.run_all(ARRAY(
     SELECT format('ALTER TABLE %s ALTER %I SET DEFAULT %s', name, attname, omnisql.drawing_default(sharded, a, s))
     FROM pg_attribute a LEFT JOIN pg_attrdef d ON (adrelid, adnum) = (attrelid, attnum), pg_sequence s
