@@ -183,6 +183,13 @@ class PartitionsHiddenIT {
     }
 
     @Test
+    void newSequenceHasNoCurrentValueInAnotherGroup() throws SQLException {
+        assertOutcomes(
+                "CREATE SEQUENCE serial_number / SELECT nextval('serial_number') FROM crate / SELECT currval('serial_number')",
+                "0A000 0A000");
+    }
+
+    @Test
     void denialNamesTheTableAndNotItsRange() throws SQLException {
         router.execute("CREATE ROLE passer_by", "GRANT passer_by TO CURRENT_USER");
         try (Connection client = connect()) {

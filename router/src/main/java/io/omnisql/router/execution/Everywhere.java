@@ -140,8 +140,8 @@ final class Everywhere {
                 } else {
                     runIn(all.values(), request);
                 }
-                for (Target target : changes ? all.values() : List.<Target>of()) {
-                    target.backend().execute(PROTECT);
+                if (changes) {
+                    protect(all.values());
                 }
             });
         } catch (Rejected e) {
@@ -213,8 +213,13 @@ final class Everywhere {
             change.add(step(definition, all.firstEntry().getValue().backend()));
             return List.of(definition.statement());
         });
-        for (Target target : all.values()) {
+        protect(all.values());
+    }
+
+    private void protect(Collection<Target> all) throws IOException {
+        for (Target target : all) {
             target.backend().execute(PROTECT);
+            targets.lastValues().afterDefinition(target);
         }
     }
 
@@ -248,9 +253,7 @@ final class Everywhere {
                     return definitions;
                 };
                 asWithoutRanges(request, change, () -> spread(all, change, inFirstGroup));
-                for (Target target : all.values()) {
-                    target.backend().execute(PROTECT);
-                }
+                protect(all.values());
             });
         } catch (IOException | SqlFailure e) {
             client.takeBack(start);

@@ -92,6 +92,13 @@ public final class LastValues {
         }
     }
 
+    /** The session has run DDL. Outside group 1 that exhausts new sequences by setval, whose value must not become that of currval. */
+    public void afterDefinition(Target target) throws IOException {
+        if (target.group() != Layout.FIRST_GROUP && !ofAll.drawn.contains(target.group())) {
+            forget(target);
+        }
+    }
+
     private void forget(Target target) throws IOException {
         Backend session = target.backend();
         // Outside a block a follower could run it on its standby.
