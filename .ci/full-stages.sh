@@ -18,6 +18,14 @@ stage_upgrade() {
   ./run-tests.sh upgrade
 }
 
+stage_sharded_regression() {
+  if [ -z "${OMNISQL_TEST_POSTGRES_SOURCES:-}" ]; then
+    skip "the regression scripts through a router: OMNISQL_TEST_POSTGRES_SOURCES is not set"
+  else
+    ./run-tests.sh sharded-regression "$OMNISQL_TEST_POSTGRES_SOURCES"
+  fi
+}
+
 stage_simulate() { ./run-tests.sh simulate --hours 0.25; }
 
 # full.py runs it six times, so that an interruption loses little.

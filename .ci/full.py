@@ -32,7 +32,7 @@ class Step:
 
 
 STEPS = {
-    **{stage: Step(stage) for stage in ("lint", "programs", "deployment", "upgrade")},
+    **{stage: Step(stage) for stage in ("lint", "programs", "deployment", "upgrade", "sharded_regression")},
     "java": Step("java", skips_by_version=True),
     **{f"{stage}-{version}": Step(stage, version, skips_by_version=True) for version in (18, 19) for stage in ("formats", "cluster")},
     "sharding-18": Step("sharding", 18, skips_by_version=True),
