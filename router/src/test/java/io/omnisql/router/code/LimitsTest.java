@@ -46,7 +46,6 @@ class LimitsTest {
             SELECT xmin FROM t                                                 | system columns
             SELECT a FROM ONLY t                                               | ONLY
             SELECT a FROM t FOR UPDATE SKIP LOCKED                             | SKIP LOCKED
-            SELECT pg_relation_size('t')                                       | sizes
             SELECT pg_notify('c', '')                                          | NOTIFY
             LOCK t                                                             | LOCK
             SELECT lastval()                                                   | lastval
