@@ -159,7 +159,6 @@ class Postgres18IT {
             INSERT INTO line VALUES (1, 998), (150, 1); DELETE FROM item WHERE key = 2; TABLE line
             INSERT INTO line VALUES (1, 1), (160, 1)
             ALTER TABLE line VALIDATE CONSTRAINT of_key
-            ALTER TABLE line ALTER CONSTRAINT of_item ENFORCED
 
             INSERT INTO room VALUES (2, '[0,5)'), (150, '[5,6)')
             INSERT INTO room VALUES (2, '[0,5)'), (150, '[5,6)') ON CONFLICT DO NOTHING; TABLE room
@@ -186,6 +185,7 @@ class Postgres18IT {
             INSERT INTO item VALUES (1, 5), (150, 6) ON CONFLICT (key) DO UPDATE SET n = excluded.n RETURNING key, ("old" IS NULL)
             INSERT INTO item VALUES (1, 5), (150, 6) ON CONFLICT (key) DO UPDATE SET n = excluded.n RETURNING WITH (OLD AS o) o.n
             INSERT INTO room VALUES (2, '[0,5)'), (150, '[5,6)') ON CONFLICT ON CONSTRAINT one_price DO NOTHING
+            ALTER TABLE line ALTER CONSTRAINT of_item ENFORCED
             ALTER TABLE ONLY item ALTER n DROP NOT NULL
             ALTER TABLE ONLY item DROP CONSTRAINT has_n
             ALTER TABLE item ADD CONSTRAINT positive CHECK (n > 0); ALTER TABLE ONLY item DROP CONSTRAINT positive
