@@ -9,7 +9,7 @@ import { LocalCluster } from "./cluster";
 
 const HOSTILE = "<img src=x onerror=alert(1)>";
 const CATALOG = "router/src/main/resources/io/omnisql/router/catalog";
-const FIRST_GROUP = [`${CATALOG}/common.sql`, `${CATALOG}/map.sql`, "node/src/test/resources/shards.sql"];
+const FIRST_GROUP = [`${CATALOG}/common/tables.sql`, `${CATALOG}/group/map.sql`, "node/src/test/resources/shards.sql"];
 
 describe("the console", () => {
   let cluster: LocalCluster;

@@ -1,4 +1,4 @@
--- After the router's common.sql and map.sql, this makes a cluster look like group 1 of a sharded database. The tests of the node, the
+-- After the router's common/tables.sql and group/map.sql, this makes a cluster look like group 1 of a sharded database. The tests of the node, the
 -- command line and the console use it.
 
 CREATE TABLE omnisql_ranges."<b>pet" (name text);

@@ -258,8 +258,8 @@ class ArchiveIT {
         Path catalog = Path.of("../router/src/main/resources/io/omnisql/router/catalog");
         Path script = Files.writeString(
                 user().home().resolve("group.sql"),
-                Files.readString(catalog.resolve("common.sql"))
-                        + Files.readString(catalog.resolve("map.sql"))
+                Files.readString(catalog.resolve("common/tables.sql"))
+                        + Files.readString(catalog.resolve("group/map.sql"))
                         + Files.readString(Path.of("../node/src/test/resources/shards.sql")));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rw-r--r--"));
         ok("omnisql api superuser - <<<'{\"enabled\": true, \"password\": \"third-s3cret\"}'");

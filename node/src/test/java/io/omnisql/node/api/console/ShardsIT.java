@@ -32,8 +32,8 @@ class ShardsIT {
 
     private static String[] scripts() throws Exception {
         return new String[] {
-            Files.readString(CATALOG.resolve("common.sql")),
-            Files.readString(CATALOG.resolve("map.sql")),
+            Files.readString(CATALOG.resolve("common/tables.sql")),
+            Files.readString(CATALOG.resolve("group/map.sql")),
             Files.readString(Path.of("src/test/resources/shards.sql"))
         };
     }
