@@ -971,6 +971,17 @@ class SharedBackendsTest {
     }
 
     @Test
+    void sessionKeepsTheBackendOfAStandbyThatHasItsCursor() throws IOException {
+        WireClient waiter = open(FOLLOWER, "omnisql.read_level=local", "omnisql.timeout=300ms");
+        WireClient holder = open(FOLLOWER, "omnisql.read_level=local");
+        holder.run("BEGIN READ ONLY", "DECLARE c CURSOR WITH HOLD FOR SELECT 7", "COMMIT");
+
+        waiter.run("SELECT 1"); // It gets no backend at the standby, and so runs at the leader.
+
+        assertThat(holder.query("FETCH c")).contains("D[7]");
+    }
+
+    @Test
     void sessionsKeepTheirBackendsWhileTheServerHasPlaces() throws Exception {
         cluster.close();
         cluster = ScriptedCluster.withBackends(postgres, 3);
