@@ -369,6 +369,18 @@ class ScriptedClusterTest {
             assertThat(client.query("INSERT INTO t SELECT 1 FROM pg_sleep(60)")).startsWith("E[57014");
         }
 
+        @Test
+        void refusalOfARoutersGuessNeedsNoConfirmedLeader() throws IOException {
+            WireClient client = open(FOLLOWER);
+            client.run(
+                    "CREATE FUNCTION guard() RETURNS int LANGUAGE plpgsql AS $$BEGIN ASSERT false, 'the statement needs rows of group 2'; END$$",
+                    "BEGIN",
+                    "INSERT INTO t VALUES (1)");
+            loseMajority();
+
+            assertThat(client.query("INSERT INTO t VALUES (guard())")).startsWith("E[P0004");
+        }
+
         private static void loseMajority() {
             cluster.confirmation =
                     CompletableFuture.completedFuture(new ReadGrant.Refused(SqlError.of("57P03", "no majority")));

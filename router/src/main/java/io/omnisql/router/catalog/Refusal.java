@@ -4,6 +4,7 @@ import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.WrongGroup;
 import io.omnisql.router.wire.Sql;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
@@ -16,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param version of the group's layout
  */
 public record Refusal(int owner, long version) {
-    /** The SQLSTATE of the guards, which WHEN OTHERS does not catch. */
-    public static final String STATE = "P0004";
-
     /** The refusal in an ErrorResponse, if it is one. A client's code can raise the same, which only misleads its own session. */
     public static @Nullable Refusal in(Buffer error) {
         Map<Character, String> fields = BackendMessage.fields(error);
@@ -31,7 +29,7 @@ public record Refusal(int owner, long version) {
 
     /** Whether an ErrorResponse comes from any guard, also one that names no other group. */
     public static boolean isOfGuard(Buffer error) {
-        return BackendMessage.sqlState(error).equals(STATE)
+        return BackendMessage.sqlState(error).equals(WrongGroup.STATE)
                 && BackendMessage.field(error, 's').startsWith("omnisql_");
     }
 

@@ -3,6 +3,7 @@ package io.omnisql.router.session;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.WrongGroup;
 import io.omnisql.router.catalog.Refusal;
 import io.omnisql.router.reference.Permit;
 import io.omnisql.router.transaction.Transaction;
@@ -15,7 +16,7 @@ final class ClientErrors {
     /** Explains a guard's error, what partitioned tables lack, and the router's lock timeout. Returns all other errors as they are. */
     static Buffer explained(Buffer message, boolean hasOwnTimeout) {
         SqlError error = BackendMessage.toError(message);
-        if (error.sqlState().equals(Refusal.STATE) && error.message().startsWith("the statement needs rows of group")) {
+        if (WrongGroup.matches(error.sqlState(), error.message())) {
             return BackendMessage.error(Refusal.unsupported(error.message() + ", which it cannot reach from here")
                     .error());
         }

@@ -1,6 +1,7 @@
 package io.omnisql.postgres.log;
 
 import io.omnisql.postgres.log.LogMessage.Part;
+import io.omnisql.postgres.protocol.WrongGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +51,7 @@ public record LogFilter(
     /** Returns the message as it is printed; empty if it is dropped. */
     public Optional<LogMessage> apply(LogMessage message) {
         boolean isTerse = !hasClientData || message.header().role().equals(ownRole);
-        if (isBelowLevel(message) || ROUTINE.matcher(message.text()).matches() || (isTerse && isOrdinary(message))) {
+        if (isBelowLevel(message) || isRoutine(message) || (isTerse && isOrdinary(message))) {
             return Optional.empty();
         }
         boolean isOfNode = message.severity().equals("LOG")
@@ -59,6 +60,11 @@ public record LogFilter(
                 .keep(part -> part.isMain() || part.label().isEmpty() || (!isTerse && !isOfNode && isWanted(part)))
                 .map(kept -> kept.map(part -> new Part(
                         withAddress(part.header()), part.label(), isOfNode ? marked(part.text()) : part.text())));
+    }
+
+    private static boolean isRoutine(LogMessage message) {
+        return ROUTINE.matcher(message.text()).matches()
+                || WrongGroup.matches(message.header().state(), message.text());
     }
 
     private static String marked(String text) {

@@ -190,6 +190,21 @@ class LogContentsTest {
     }
 
     @Test
+    void wrongGuessOfARouterIsNoError() throws IOException {
+        try (var client = clientWith(Map.of())) {
+            for (String need : List.of("rows of group 2", "a review")) {
+                assertThatThrownBy(() ->
+                                client.execute("DO $$BEGIN ASSERT false, 'the statement needs " + need + "'; END$$"))
+                        .hasMessageContaining(need);
+            }
+
+            assertThat(logged("log"))
+                    .contains("ERROR:  the statement needs a review")
+                    .doesNotContain("rows of group");
+        }
+    }
+
+    @Test
     void tuningOfTheNodeIsNoChangeOfAParameter() throws IOException {
         try (var client = clientWith(Map.of())) {
             postgres.server().tune(new PrimaryTuning(Duration.ofMillis(1), false), SOON);

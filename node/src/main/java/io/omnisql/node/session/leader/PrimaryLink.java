@@ -13,6 +13,7 @@ import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.WrongGroup;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -301,12 +302,13 @@ final class PrimaryLink implements Link {
         }
     }
 
-    /** Whether this is an error, and tells neither of a lack of resources (class 53) nor of an intervention such as a cancel (57). */
+    /** Whether this is an error, and tells neither of a lack of resources (class 53), an intervention such as a cancel (57), nor a router's wrong guess. */
     private static boolean mayDependOnData(Frames frame) {
-        return frame.type() == 'E'
-                && frame.isFirst()
-                && !BackendMessage.isFatal(frame)
-                && !BackendMessage.sqlState(frame.bytes()).matches("5[37]...");
+        if (frame.type() != 'E' || !frame.isFirst() || BackendMessage.isFatal(frame)) {
+            return false;
+        }
+        String state = BackendMessage.sqlState(frame.bytes());
+        return !state.matches("5[37]...") && !WrongGroup.matches(state, BackendMessage.field(frame.bytes(), 'M'));
     }
 
     /** Lets the answers leave that have been read so far, at once or after a barrier. */
