@@ -93,6 +93,17 @@ class FailsClosedIT {
             CREATE TRIGGER audit AFTER INSERT ON bill FOR EACH ROW EXECUTE FUNCTION audit();
             CREATE TABLE shift (key int PRIMARY KEY, at timestamptz);
             INSERT INTO shift VALUES (1, '2024-03-01 20:00+00'), (150, '2024-03-01 20:00+00');
+            CREATE TABLE post (key int);
+            CREATE FUNCTION fill() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW."key" := coalesce(NEW."key", 1); RETURN NEW; END';
+            CREATE TRIGGER fill BEFORE INSERT ON post FOR EACH ROW EXECUTE FUNCTION fill();
+            CREATE FUNCTION try_post() RETURNS boolean LANGUAGE plpgsql
+              AS 'BEGIN INSERT INTO post DEFAULT VALUES; RETURN true; EXCEPTION WHEN OTHERS THEN RETURN false; END';
+            CREATE FUNCTION check_post() RETURNS boolean LANGUAGE plpgsql
+              AS 'BEGIN INSERT INTO post DEFAULT VALUES; RETURN true; EXCEPTION WHEN check_violation THEN RETURN false; END';
+            CREATE FUNCTION post_once(k int) RETURNS boolean LANGUAGE plpgsql
+              AS 'BEGIN INSERT INTO post VALUES (k); RETURN true; EXCEPTION WHEN unique_violation THEN RETURN false; END';
+            CREATE FUNCTION try_project() RETURNS boolean LANGUAGE plpgsql
+              AS 'BEGIN INSERT INTO project VALUES (7); RETURN true; EXCEPTION WHEN OTHERS THEN RETURN false; END';
             INSERT INTO item VALUES (1, 1), (150, 2);
             CALL omnisql.shard_table('item', 'key', '{100,200}')""";
 
@@ -113,6 +124,7 @@ class FailsClosedIT {
             "serial",
             "change",
             "draft_order",
+            "post",
             "letter");
 
     @SuppressWarnings("NullAway.Init")
@@ -246,6 +258,18 @@ class FailsClosedIT {
             BEGIN; CREATE OR REPLACE TRIGGER stamp BEFORE UPDATE ON project FOR EACH ROW EXECUTE FUNCTION stamp(); UPDATE project SET key = 250 WHERE key = 1 => 1
             """)
     void newKeyThatTriggersWouldTakeForAnInsertIsRefused(String script, String outcome) throws SQLException {
+        assertOutcome(script, outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            BEGIN; SELECT try_post()      => 0A000
+            BEGIN; SELECT check_post()    => 0A000
+            BEGIN; SELECT post_once(NULL) => 0A000
+            BEGIN; SELECT post_once(150)  => t
+            BEGIN; SELECT try_project()   => t
+            """)
+    void handlerCannotLoseARowWhoseKeyATriggerWouldSet(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);
     }
 

@@ -94,6 +94,10 @@ public enum Feature {
     CATCH_PARTITIONING,
     /** A handler that names the error for a missing privilege. */
     CATCH_DENIAL,
+    /** A handler that names the error of a check, or its class. A row without a shard key gets that error too. */
+    CATCH_CHECK,
+    /** A BEFORE INSERT trigger that may set the shard key. */
+    KEY_TRIGGER,
     /** A handler that names the error of the guards. */
     CATCH_GUARDS,
     /** A handler that uses a name from GET STACKED DIAGNOSTICS. */
@@ -116,6 +120,7 @@ public enum Feature {
             case CATCH_ALL,
                     CATCH_PARTITIONING,
                     CATCH_DENIAL,
+                    CATCH_CHECK,
                     CATCH_GUARDS,
                     ERROR_FIELDS,
                     VIOLATION_NAMES,

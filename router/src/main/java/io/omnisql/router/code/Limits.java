@@ -25,6 +25,9 @@ public final class Limits {
             if (reach.has(Feature.DEFINITION)) {
                 checkHandlerOfDefinitions(definition, reach.code());
             }
+            if (reach.has(Feature.KEY_TRIGGER)) {
+                checkHandlerOfMissingKey(definition, reach.code());
+            }
             if (reach.has(Feature.CATCH_GUARDS)) {
                 checkHandlerInCommit(definition, reach.code());
             }
@@ -132,6 +135,19 @@ public final class Limits {
                     definition,
                     "has an EXCEPTION clause that could hide a refusal during the commit",
                     "Catch neither assert_failure nor plpgsql_error in a deferrable trigger.");
+        }
+    }
+
+    /** PostgreSQL looks for a row's range before it fires triggers. The handler would hide that error, and the row would be missing. */
+    private static void checkHandlerOfMissingKey(Definition handler, SchemaCode code) {
+        if ((handler.usage().has(Feature.CATCH_ALL) || handler.usage().has(Feature.CATCH_CHECK))
+                && code.closure(handler, _ -> true).stream()
+                        .skip(1)
+                        .anyMatch(each -> each.usage().has(Feature.KEY_TRIGGER))) {
+            throw refusal(
+                    handler,
+                    "has an EXCEPTION clause that could hide the refusal of a row whose shard key a trigger would set",
+                    "Set the key by a default, or catch only conditions such as unique_violation.");
         }
     }
 

@@ -304,6 +304,7 @@ final class UsageScanner {
     private void condition(String condition) {
         switch (isCode ? condition : "") {
             case "assert_failure", "P0004", "plpgsql_error", "P0000" -> mark(Feature.CATCH_GUARDS);
+            case "check_violation", "23514", "integrity_constraint_violation", "23000" -> mark(Feature.CATCH_CHECK);
             case "insufficient_privilege", "42501" -> mark(Feature.CATCH_DENIAL);
             case "feature_not_supported",
                     "0A000",
@@ -453,6 +454,7 @@ final class UsageScanner {
             case "deferrable" -> mark(Feature.DEFERRED, previous.equals(";"));
             case "sqlerrm", "stacked" -> hasDiagnostics |= isCode;
             case "omnisql_group_ids" -> mark(Feature.GROUP_OBJECT_NUMBER);
+            case "omnisql_key_trigger" -> mark(Feature.KEY_TRIGGER);
             case "omnisql_own_context" -> mark(Feature.OWN_CONTEXT);
             case "overriding" -> mark(Feature.IGNORED_IDENTITY, next.equals("user"));
             case "current_catalog" -> mark(Feature.CATALOG);
