@@ -314,17 +314,17 @@ class FailsClosedIT {
 
     @ParameterizedTest
     @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
-            BEGIN; UPDATE visit SET at = now() WHERE key = 1; DELETE FROM visit WHERE at < now()                                     => 0A000
-            BEGIN; INSERT INTO visit VALUES (151); SELECT count(*) FROM visit WHERE at = current_timestamp                           => 0A000
-            BEGIN; INSERT INTO visit VALUES (3), (151); SELECT key FROM visit WHERE key = 151 AND at <= now()                        => 0A000
+            BEGIN; UPDATE visit SET at = now() WHERE key = 1; DELETE FROM visit WHERE at < now()                                     => 2
+            BEGIN; INSERT INTO visit VALUES (151); SELECT count(*) FROM visit WHERE at = current_timestamp                           => 1
+            BEGIN; INSERT INTO visit VALUES (3), (151); SELECT key FROM visit WHERE key = 151 AND at <= now()                        => 151
             BEGIN; UPDATE visit SET at = now() WHERE key IN (1, 150); DELETE FROM visit WHERE at < now()                             => 1
-            BEGIN; UPDATE visit SET at = now() WHERE key IN (1, 150); CLOSE ALL; DELETE FROM visit WHERE at < now()                  => 0A000
-            BEGIN; UPDATE visit SET at = now() WHERE key IN (1, 150); CREATE TABLE draft (); DELETE FROM visit WHERE at < now()      => 0A000
+            BEGIN; UPDATE visit SET at = now() WHERE key IN (1, 150); CLOSE ALL; DELETE FROM visit WHERE at < now()                  => 1
+            BEGIN; UPDATE visit SET at = now() WHERE key IN (1, 150); CREATE TABLE draft (); DELETE FROM visit WHERE at < now()      => 1
             BEGIN; INSERT INTO visit VALUES (3); INSERT INTO visit VALUES (151); SELECT key FROM visit WHERE key = 151 AND at = now() => 151
             BEGIN; UPDATE visit SET at = now() WHERE key = 1; UPDATE visit SET at = now() WHERE key IN (2, 150)                      => 2
             BEGIN; DELETE FROM visit WHERE key = 1 AND at < now(); DELETE FROM visit WHERE at < now()                                => 2
             BEGIN; INSERT INTO visit VALUES (151); SELECT count(*) FROM visit WHERE at > now() - interval '1 hour'                   => 1
-            BEGIN; INSERT INTO visit VALUES (151, now() - interval '1 day'); DELETE FROM visit WHERE at < now() - interval '1 day'   => 0A000
+            BEGIN; INSERT INTO visit VALUES (151, now() - interval '1 day'); DELETE FROM visit WHERE at < now() - interval '1 day'   => 3
             """)
     void transactionDoesNotCompareTheTimesOfTwoServers(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);

@@ -19,6 +19,7 @@ import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.engine.Engine;
 import io.omnisql.router.pushdown.FilteredCopy;
 import io.omnisql.router.snapshot.SnapshotMode;
+import io.omnisql.router.state.FixedTime;
 import io.omnisql.router.state.HeldCursors;
 import io.omnisql.router.state.Request;
 import io.omnisql.router.state.SessionParameters;
@@ -211,6 +212,7 @@ public final class Across implements AutoCloseable {
                 if (reach.mayAdvanceSequence()) {
                     targets.lastValues().drawsAnywhere(layout);
                 }
+                transaction.time().followInGroups(request, reach, all.keySet());
                 client.write(request.describes() ? Target.NO_DATA : Buffer.buffer());
                 targets.during(all.values(), () -> complete.appendBuffer(copyIn(statements, layout)));
                 targets.used(all.firstEntry().getValue());
@@ -264,17 +266,23 @@ public final class Across implements AutoCloseable {
             engine.backend()
                     .execute(isHeld ? "BEGIN READ ONLY" : transaction.isReadOnly() ? "BEGIN" : "BEGIN READ WRITE");
             relay.beginTransaction(engine);
-            transaction.storedTimes().beginInRouter();
             hasCursor = false;
         }
         relay.listenTo(engine);
         checkCallsUnderHandlers(engine.backend(), blocks.reachOf(request));
-        try (var pushdown = new Pushdown(shared, targets, relay, copy, request, forGroups)) {
-            blocks.codeSettings()
-                    .follow(
-                            engine,
-                            blocks.changesOf(request),
-                            () -> runWithSnapshot(transaction, request, pushdown, forGroups));
+        FixedTime.Execution execution = timed -> {
+            try (var pushdown = new Pushdown(shared, targets, relay, copy, timed, forGroups)) {
+                blocks.codeSettings()
+                        .follow(
+                                engine,
+                                blocks.changesOf(request),
+                                () -> runWithSnapshot(transaction, request, pushdown, forGroups));
+            }
+        };
+        if (isAutocommitQuery(request) && !blocks.reachOf(request).mayWrite()) { // Only one server takes the time.
+            execution.run(request);
+        } else {
+            transaction.time().run(request, blocks.reachOf(request), engine, execution);
         }
         targets.used(engine);
     }

@@ -24,14 +24,18 @@ public enum Feature {
     OBJECT_NUMBER,
     /** A column of a sharded table in which triggers store the object ids of their groups. */
     GROUP_OBJECT_NUMBER,
-    /** The time at which the transaction has begun, as a value. */
+    /** The time at which the transaction has begun, as a result or in a variable. */
     TIME,
+    /** That time as a value for a column. */
+    STORED_TIME,
     /** That time in a condition. */
     TIME_CONDITION,
     /** A value from that time minus something. */
     PAST_TIME,
     /** A condition with that time minus a constant of an hour or more. */
     PAST_CONDITION,
+    /** current_date. */
+    DATE,
     /** A trigger's variable for its table, outside of RAISE and pg_partition_root. */
     TRIGGER_TABLE,
     /** Such a variable in pg_partition_root. */
@@ -129,6 +133,8 @@ public enum Feature {
                     OWN_CONTEXT,
                     VOLATILE,
                     TIME,
+                    STORED_TIME,
+                    DATE,
                     TIME_CONDITION,
                     PAST_TIME,
                     PAST_CONDITION,

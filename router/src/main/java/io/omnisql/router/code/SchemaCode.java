@@ -199,6 +199,11 @@ public final class SchemaCode {
         return definitions.values().stream().flatMap(List::stream).filter(Definition::seesRangeName);
     }
 
+    /** Whether any schema has a client's function with this raw name. */
+    public boolean hasFunction(String name) {
+        return definitions.containsKey(new Reference(Use.CALL, name));
+    }
+
     /** Whether a text may use a sharded table in this way. */
     boolean mayUseShardedTable(Usage usage, Use use) {
         return usage.usesAny(use, shardedTables) || (usage.has(Feature.DYNAMIC) && !shardedTables.isEmpty());

@@ -29,6 +29,10 @@ final class UsageScanner {
             Pattern.compile("\\('(?:\\w+\\.)?([a-z_][a-z_0-9]{0,62})'(?:::regclass)?\\)");
     private static final Pattern MINUS = Pattern.compile("(?:\\([\\s\\d]*+\\))?\\s*+-");
 
+    /** The subtraction of anything but a constant or a parameter, which may be another time. */
+    private static final Pattern MINUS_TIME =
+            Pattern.compile(MINUS + "\\s*+(?!interval\\b|['$\\d])", Pattern.CASE_INSENSITIVE);
+
     /** Hours are also in the form that PostgreSQL prints for a view. */
     private static final Pattern MINUS_HOURS = Pattern.compile(
             MINUS + "\\s*+(?:interval\\s*+)?'(?:[1-9]\\d*+ ?(?:hour|day|week|mon|month|year)s?|(?!00)\\d\\d:00:00)'"
@@ -79,6 +83,7 @@ final class UsageScanner {
     private final Map<Integer, String> settingCalls = new HashMap<>();
 
     private final Conditions conditions = new Conditions();
+    private final ColumnValues columnValues = new ColumnValues();
 
     private int depth;
     private String command = "";
@@ -166,6 +171,7 @@ final class UsageScanner {
             }
             if (token != Token.QUOTED_NAME && !previous.equals(".")) {
                 conditions.see(value, previous, depth);
+                columnValues.see(value, previous, depth);
             }
             beforePrevious = previous;
             previous = value;
@@ -188,6 +194,9 @@ final class UsageScanner {
 
     /** A string that is only a part of a statement, such as the SET of an UPDATE, does not begin with a command. */
     private void string() {
+        if (lexer.end() - lexer.start() == "'now'".length() && lexer.value().equalsIgnoreCase("now")) {
+            time();
+        }
         if (isInKindTest && KINDS.matcher(lexer.value()).matches()) {
             lexer.value().chars().forEach(kinds::set);
         }
@@ -460,6 +469,7 @@ final class UsageScanner {
             case "current_catalog" -> mark(Feature.CATALOG);
             case "omnisql_volatile" -> mark(Feature.VOLATILE);
             case "current_timestamp", "current_time", "localtimestamp", "localtime" -> time();
+            case "current_date" -> mark(Feature.DATE);
             case "tablesample" -> mark(Feature.SAMPLE);
             case "nowait" -> mark(Feature.NO_WAIT);
             case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));
@@ -531,8 +541,11 @@ final class UsageScanner {
         boolean isCompared = conditions.isOpen() || operator.equals("<") || (operator.equals(">") && !isNamedArgument);
         if (isCompared) {
             mark(MINUS_HOURS.matcher(following()).lookingAt() ? Feature.PAST_CONDITION : Feature.TIME_CONDITION);
+            mark(Feature.TIME, columnValues.hasReturned());
         } else {
-            mark(Feature.TIME);
+            boolean isDuration =
+                    previous.equals("-") || MINUS_TIME.matcher(following()).lookingAt();
+            mark(columnValues.isOpen() && !isDuration ? Feature.STORED_TIME : Feature.TIME);
             mark(Feature.PAST_TIME, MINUS.matcher(following()).lookingAt());
         }
     }

@@ -349,13 +349,17 @@ final class Direct {
         if (hasWork) {
             transaction.beginAttempt(route.group);
         }
-        blocks.codeSettings().follow(target, blocks.changesOf(request), () -> {
-            if (request.outline().traits().kind() == Kind.OTHER) {
-                runWithoutChangeOfRoles(target, request, client);
-            } else {
-                target.run(request);
-            }
-        });
+        blocks.codeSettings()
+                .follow(
+                        target,
+                        blocks.changesOf(request),
+                        () -> blocks.runWithTime(request, target, timed -> {
+                            if (request.outline().traits().kind() == Kind.OTHER) {
+                                runWithoutChangeOfRoles(target, timed, client);
+                            } else {
+                                target.run(timed);
+                            }
+                        }));
         return target;
     }
 

@@ -28,6 +28,7 @@ import io.omnisql.router.statement.TableCopy;
 import io.omnisql.router.statement.Tokens;
 import io.omnisql.router.transaction.Blocks;
 import io.omnisql.router.transaction.StatementSnapshot;
+import io.omnisql.router.transaction.TransactionTime;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Rejected;
 import io.omnisql.router.wire.Sql;
@@ -121,7 +122,7 @@ public final class Dispatcher implements AutoCloseable {
         switch (actionOf(request)) {
             case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, RELEASE, ROLLBACK_TO -> controlBlock(request);
             case TRANSACTION_MODE -> setTransaction(request);
-            case SETTING -> setCommands.run(request);
+            case SETTING -> set(request);
             case LOCAL -> holderOfSettings(request.outline()).run(request);
             case SHOW_IN_GROUP ->
                 blocks.inGroup(targets.last()
@@ -180,6 +181,16 @@ public final class Dispatcher implements AutoCloseable {
         return needsSchema || needsSettings ? Action.DATA : action;
     }
 
+    private void set(Request request) throws IOException {
+        if (blocks.isOpen()
+                && request.outline().traits().kind() != Kind.SET
+                && TransactionTime.isAskedBy(blocks.reachOf(request))) {
+            blocks.runWithTime(request, targets.control(), setCommands::run);
+        } else {
+            setCommands.run(request);
+        }
+    }
+
     private void listen(Request request) throws IOException {
         var _ = settings.forServers(); // It refuses other encodings than that of the notifications.
         blocks.beginImplicit();
@@ -206,6 +217,7 @@ public final class Dispatcher implements AutoCloseable {
         if (settings.tenant(shared.catalog().layout()) == null
                 || request.outline().isAboutRoles()) {
             everywhere.run(request);
+            blocks.begun().ifPresent(open -> open.time().followDefinition(request));
         } else {
             direct.run(request);
         }
@@ -262,7 +274,7 @@ public final class Dispatcher implements AutoCloseable {
             long start = client.position();
             Target target = referenceWrites.run(
                     request, () -> SetValue.handles(request) ? setValue.run(request) : direct.run(request));
-            followTimesAndIds(request, target, start);
+            followIds(request, target, start);
             noteNotifications(request, target);
             if (request.outline().has(0, "declare")) {
                 cursors.opened(
@@ -277,12 +289,11 @@ public final class Dispatcher implements AutoCloseable {
         }
     }
 
-    /** Only the run shows which server's time or transaction id a statement has used. */
-    private void followTimesAndIds(Request request, Target target, long start) throws IOException {
+    /** Only the run shows which server's transaction id a statement has used. */
+    private void followIds(Request request, Target target, long start) throws IOException {
         Reach reach = blocks.reachOf(request);
         try {
             blocks.begun().ifPresent(open -> {
-                open.storedTimes().follow(reach, target.site());
                 if (reach.has(Feature.TRANSACTION_ID) && target.isInGroup()) {
                     open.noteUseOfId(target.group());
                 }

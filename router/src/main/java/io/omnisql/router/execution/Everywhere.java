@@ -252,6 +252,7 @@ final class Everywhere {
                     }
                     return definitions;
                 };
+                transaction.time().followInGroups(request, reach, List.of(Layout.FIRST_GROUP));
                 asWithoutRanges(request, change, () -> spread(all, change, inFirstGroup));
                 protect(all.values());
             });

@@ -1,6 +1,7 @@
 package io.omnisql.router.pushdown;
 
 import io.omnisql.postgres.sql.Lexer.Token;
+import io.omnisql.router.statement.TimeCalls;
 import io.omnisql.router.statement.Tokens;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Row;
@@ -66,12 +67,15 @@ public final class CurrentTime {
         boolean hasTime = false;
         int depth = 0;
         int at = start;
-        for (;
-                at < start + OPERAND_TOKENS_MAX && isConstant(statement, at) && (depth > 0 || !statement.has(at, ")"));
-                at++) {
-            hasTime |= isCall(statement, at);
+        for (int count = 0; count < OPERAND_TOKENS_MAX; count++) {
+            int afterFixed = TimeCalls.afterFixed(statement, at);
+            if (afterFixed == at && (!isConstant(statement, at) || (depth == 0 && statement.has(at, ")")))) {
+                break;
+            }
+            hasTime |= afterFixed > at || isCall(statement, at);
             depth += statement.has(at, "(") ? 1 : 0;
             depth -= statement.has(at, ")") ? 1 : 0;
+            at = Math.max(afterFixed, at + 1);
         }
         boolean isWhole = at == statement.size()
                 || statement.hasAny(

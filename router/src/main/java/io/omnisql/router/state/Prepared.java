@@ -91,7 +91,19 @@ public final class Prepared {
 
     /** An unnamed statement of the same kind with another text, whose constants mean the same. */
     Prepared rewritten(String text, List<Integer> parameterTypes) {
-        var rewritten = new Prepared("", text.getBytes(StandardCharsets.UTF_8), parameterTypes, List.of(traits()));
+        return rewritten("", text.getBytes(StandardCharsets.UTF_8), parameterTypes);
+    }
+
+    /** Like {@link #rewritten(String, List)}, for a text with the same parameters and columns. A PREPARE must have that name. */
+    Prepared copy(String otherName, byte[] text) {
+        Prepared copy = rewritten(otherName, text, types);
+        copy.isOfSql = isOfSql;
+        copy.description = description;
+        return copy;
+    }
+
+    private Prepared rewritten(String otherName, byte[] text, List<Integer> parameterTypes) {
+        var rewritten = new Prepared(otherName, text, parameterTypes, List.of(traits()));
         rewritten.parsedWith = parsedWith;
         rewritten.changedSettings = changedSettings;
         return rewritten;

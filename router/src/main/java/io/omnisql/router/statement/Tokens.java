@@ -167,6 +167,16 @@ public final class Tokens {
         return size == other.size && IntStream.range(0, size).allMatch(at -> text(at).equals(other.text(at)));
     }
 
+    /** The offset in the statement at which a token begins. */
+    int start(int position) {
+        return starts[first + position];
+    }
+
+    /** The offset in the statement after a token. */
+    int end(int position) {
+        return ends[first + position];
+    }
+
     /** One token as it is written. */
     public String text(int position) {
         return slice(position, position + 1).toString();

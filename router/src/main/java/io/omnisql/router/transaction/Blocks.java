@@ -7,6 +7,7 @@ import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.code.TemporaryCode;
+import io.omnisql.router.state.FixedTime;
 import io.omnisql.router.state.HeldCursors;
 import io.omnisql.router.state.Prepared;
 import io.omnisql.router.state.Request;
@@ -27,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +40,7 @@ public final class Blocks {
     private static final String MODE = """
             SELECT pg_catalog.current_setting('transaction_isolation'), pg_catalog.current_setting('transaction_read_only')::boolean,
                    pg_catalog.current_setting('transaction_deferrable')::boolean,
-                   pg_catalog.set_config('idle_in_transaction_session_timeout', '0', true)""";
+                   pg_catalog.set_config('idle_in_transaction_session_timeout', '0', true), %s""".formatted(TransactionTime.NOW);
 
     private static final Buffer INCOMPLETE = BackendMessage.warning(SqlError.of(
             "01000", "the transaction is committed, but a group that does not answer will show it only later"));
@@ -99,7 +101,7 @@ public final class Blocks {
     public Transaction transaction() throws IOException {
         if (transaction == null) {
             var _ = settings.forServers(); // Before the next statement changes one of them.
-            transaction = new Transaction(shared, targets, mode());
+            transaction = begin(UnaryOperator.identity());
         }
         return transaction;
     }
@@ -159,9 +161,24 @@ public final class Blocks {
         return codeSettings.confinement();
     }
 
-    private Transaction.Mode mode() throws IOException {
+    private Transaction begin(UnaryOperator<Transaction.Mode> adapted) throws IOException {
         Row found = control.backend().execute(MODE).getFirst();
+        return new Transaction(shared, targets, adapted.apply(modeIn(found)), TransactionTime.parse(found.text(4)));
+    }
+
+    private static Transaction.Mode modeIn(Row found) {
         return new Transaction.Mode(found.text(0), found.flag(1), found.flag(2));
+    }
+
+    /** Runs a request of the open block in this session, with the time of the transaction. */
+    public void runWithTime(Request request, Target target, FixedTime.Execution execution) throws IOException {
+        long start = client.position();
+        try {
+            transaction().time().run(request, reachOf(request), target, execution);
+        } catch (SqlFailure e) {
+            client.takeBack(start);
+            throw e;
+        }
     }
 
     /** Runs in the open block, or else in a transaction of its own. Without {@code query} it is a statement for all groups. */
@@ -170,7 +187,7 @@ public final class Blocks {
             work.run(transaction());
             return;
         }
-        var own = new Transaction(shared, targets, modeOf(query));
+        Transaction own = begin(usual -> modeOf(query, usual));
         try {
             work.run(own);
             commit(own);
@@ -181,8 +198,7 @@ public final class Blocks {
     }
 
     /** A query has one snapshot in each group. A statement for all groups sees what was committed while it waited for its locks. */
-    private Transaction.Mode modeOf(@Nullable Outline query) throws IOException {
-        Transaction.Mode usual = mode();
+    private static Transaction.Mode modeOf(@Nullable Outline query, Transaction.Mode usual) {
         if (query == null) {
             return new Transaction.Mode("read committed", usual.isReadOnly(), false);
         }
@@ -257,7 +273,9 @@ public final class Blocks {
             }
             case TRANSACTION_MODE -> {
                 if (transaction != null) {
-                    transaction.setMode(mode(), new String(statement.sql(), StandardCharsets.UTF_8));
+                    transaction.setMode(
+                            modeIn(control.backend().execute(MODE).getFirst()),
+                            new String(statement.sql(), StandardCharsets.UTF_8));
                 }
             }
             default -> {}

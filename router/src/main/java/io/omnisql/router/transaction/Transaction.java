@@ -11,7 +11,6 @@ import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.catalog.Refusal;
 import io.omnisql.router.change.SchemaChange;
 import io.omnisql.router.code.SchemaCode;
-import io.omnisql.router.code.StoredTimes;
 import io.omnisql.router.commit.Participant;
 import io.omnisql.router.commit.TwoPhaseCommit;
 import io.omnisql.router.snapshot.CommitBarrier;
@@ -25,6 +24,7 @@ import io.omnisql.router.wire.Errors;
 import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -150,7 +150,7 @@ public final class Transaction {
     private final SortedMap<Integer, Part> parts = new TreeMap<>();
     private final List<Savepoint> savepoints = new ArrayList<>();
     private final Scans scans;
-    private final StoredTimes storedTimes = new StoredTimes();
+    private final TransactionTime time;
     private OptionalInt groupOfId = OptionalInt.empty();
     private Mode mode;
     private Snapshot snapshot = new Snapshot.Pending();
@@ -160,11 +160,12 @@ public final class Transaction {
     private boolean mayHaveLostNotifications;
     private boolean hasOwnTimeout;
 
-    Transaction(Shared shared, Targets targets, Mode mode) {
+    Transaction(Shared shared, Targets targets, Mode mode, Instant start) {
         this.shared = shared;
         this.targets = targets;
         this.mode = mode;
         this.scans = new Scans(this, shared.memory());
+        this.time = new TransactionTime(shared, this, start);
     }
 
     /** Passes a SET TRANSACTION on to the parts that have begun. */
@@ -336,11 +337,15 @@ public final class Transaction {
         targets.reviseIfWriting(group);
         part.isUsed = true;
         part.isQueried |= isQuery;
+        followSavepoints(part);
+        return part;
+    }
+
+    private void followSavepoints(Part part) throws IOException {
         if (part.depth < savepoints.size()) {
             releaseAttempt(part);
             addSavepoints(part);
         }
-        return part;
     }
 
     /** These settings with the router's lock timeout, if the transaction uses several groups and the client has set none. */
@@ -494,9 +499,16 @@ public final class Transaction {
         return scans;
     }
 
-    /** Where it has stored the times of its parts. */
-    public StoredTimes storedTimes() {
-        return storedTimes;
+    /** Its value of {@code now()}. */
+    public TransactionTime time() {
+        return time;
+    }
+
+    /** The session of a part that has begun, for a query of the router. */
+    Backend sessionIn(int group) throws IOException {
+        Part part = requireNonNull(parts.get(group));
+        followSavepoints(part);
+        return part.target.backend();
     }
 
     /** A statement may have asked this group for the id of its part. Throws 0A000 if the client may know another part's id. */

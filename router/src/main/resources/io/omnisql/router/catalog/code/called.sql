@@ -30,7 +30,9 @@ WITH scope AS (
   UNION ALL
   SELECT 'READ', seqrelid, 'EXPRESSION', 'a query of', 'TABLE pg_sequences', false FROM pg_sequence
   UNION ALL
-  SELECT 'INSERT', attrelid, 'DEFAULT', 'a default of', coalesce(pg_get_expr(adbin, adrelid), typdefault, format('nextval(%L)', (
+  -- StoredTimes needs the column that gets a time.
+  SELECT 'INSERT', attrelid, 'DEFAULT', 'a default of', CASE typcategory WHEN 'D' THEN format('NEW.%I := ', attname) ELSE '' END
+    || coalesce(pg_get_expr(adbin, adrelid), typdefault, format('nextval(%L)', (
     SELECT min(objid)::regclass FROM pg_depend JOIN pg_sequence ON seqrelid = objid
     WHERE (refclassid, refobjid, refobjsubid, deptype) = ('pg_class'::regclass, attrelid, attnum, 'i')))), true
   FROM pg_attribute JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
