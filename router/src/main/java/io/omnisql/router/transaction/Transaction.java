@@ -642,14 +642,23 @@ public final class Transaction {
 
     /** After the writers, because they may hold locks. Their failure changes no rows. */
     private void commitReaders() {
+        List<Part> committing = new ArrayList<>();
         for (Part part : parts.values()) {
             Backend session = part.target.backend();
             try {
                 if (!session.isClosed() && session.status() != 'I') {
-                    session.execute("COMMIT");
+                    session.begin("COMMIT");
+                    committing.add(part);
                 }
+            } catch (IOException e) {
+                mayHaveLostNotifications |= part.mayHaveNotified;
+            }
+        }
+        for (Part part : committing) {
+            try {
+                part.target.backend().finish();
             } catch (IOException | SqlFailure e) {
-                session.rollBack();
+                part.target.backend().rollBack();
                 mayHaveLostNotifications |= part.mayHaveNotified;
             }
         }
