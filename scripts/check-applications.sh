@@ -6,6 +6,7 @@
 # API it has the address in ADMIN_URL, and the file with the token's header in ADMIN_HEADER. CLUSTER_FOLDER is the cluster's data folder.
 # The application sharding comes last and gets a new cluster, which it turns into a sharded database.
 # Usage: scripts/check-applications.sh [--install] [NAME...]   (default: all). --install only installs them, and prints the folder
+# PRESSURE=true gives the cluster 5 backends, and each application 50 further clients at its node.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -21,6 +22,7 @@ at_follower_only=(import major-upgrade) # They take long, and a follower passes 
 # As in the cluster tests: on a busy machine the default timeout causes elections, and each ends the applications' open transactions.
 export OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS=100
 export OMNISQL_POSTGRES_PARAMETERS_WAL_LEVEL=logical # For major-upgrade.
+[ "${PRESSURE:-}" != true ] || export OMNISQL_POSTGRES_PARAMETERS_MAX_CONNECTIONS=5
 
 fail() {
   echo "check-applications.sh: $*" >&2
@@ -40,7 +42,13 @@ find_jdk25
 work=$(mktemp -d)
 export CLUSTER_FOLDER=$work/cluster
 cluster() { "$root/run-local-cluster.sh" --data "$CLUSTER_FOLDER" --port-offset 7000 "$@"; }
+pressure=""
+end_pressure() {
+  [ -z "$pressure" ] || kill "$pressure"
+  pressure=""
+}
 cleanup() {
+  end_pressure
   cluster stop >/dev/null 2>&1 || true
   rm -rf "$work"
 }
@@ -111,6 +119,10 @@ run() {
   node=$(node_of_role "$2")
   use_node "$node"
   runs=$((runs + 1))
+  if [ "${PRESSURE:-}" = true ]; then
+    "$root/scripts/pressure.sh" "$DATABASE_URL" 2>/dev/null &
+    pressure=$!
+  fi
   if psql -X -q -v ON_ERROR_STOP=1 -c 'SET client_min_messages = warning' -c 'DROP SCHEMA public CASCADE' -c 'CREATE SCHEMA public' \
     -c 'SELECT lo_unlink(oid) FROM pg_largeobject_metadata' >"$log" 2>&1 &&
     (cd "$cache/$1" && timeout --verbose -k 10 "$seconds_max" ./run.sh) >>"$log" 2>&1 </dev/null; then
@@ -120,6 +132,7 @@ run() {
     echo "FAILED $1 at the $2 ($((SECONDS - started)) s)"
     failed+=("$log")
   fi
+  end_pressure
 }
 
 report_failures() {
