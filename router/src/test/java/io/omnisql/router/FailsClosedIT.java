@@ -102,6 +102,14 @@ class FailsClosedIT {
               AS 'BEGIN INSERT INTO post DEFAULT VALUES; RETURN true; EXCEPTION WHEN check_violation THEN RETURN false; END';
             CREATE FUNCTION post_once(k int) RETURNS boolean LANGUAGE plpgsql
               AS 'BEGIN INSERT INTO post VALUES (k); RETURN true; EXCEPTION WHEN unique_violation THEN RETURN false; END';
+            CREATE TABLE token (key int, key_hash text);
+            CREATE FUNCTION hash() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN /* A new row. */ NEW.key_hash := md5(NEW.key::text); RETURN NEW; END';
+            CREATE TRIGGER hash BEFORE INSERT ON token FOR EACH ROW EXECUTE FUNCTION hash();
+            CREATE TABLE tree (key int, id int, parent int, PRIMARY KEY (key, id), FOREIGN KEY (key, parent) REFERENCES tree DEFERRABLE);
+            CREATE TABLE seat (key int, place int, UNIQUE (key, place) DEFERRABLE);
+            INSERT INTO seat VALUES (1, 1), (1, 2), (150, 1), (150, 2);
+            CREATE FUNCTION open_item(k int, c refcursor DEFAULT NULL) RETURNS refcursor LANGUAGE plpgsql
+              AS 'BEGIN OPEN c FOR SELECT n FROM item WHERE key = k; RETURN c; END';
             CREATE FUNCTION try_project() RETURNS boolean LANGUAGE plpgsql
               AS 'BEGIN INSERT INTO project VALUES (7); RETURN true; EXCEPTION WHEN OTHERS THEN RETURN false; END';
             INSERT INTO item VALUES (1, 1), (150, 2);
@@ -125,6 +133,9 @@ class FailsClosedIT {
             "change",
             "draft_order",
             "post",
+            "token",
+            "tree",
+            "seat",
             "letter");
 
     @SuppressWarnings("NullAway.Init")
@@ -154,7 +165,7 @@ class FailsClosedIT {
             }
             try {
                 assertThat(
-                                statements.getLast().matches("(SELECT|EXECUTE) .*|.* RETURNING .*")
+                                statements.getLast().matches("(SELECT|EXECUTE|FETCH) .*|.* RETURNING .*")
                                         ? String.join(" ", TestCluster.query(client, statements.getLast()))
                                         : Integer.toString(last.executeUpdate(statements.getLast())))
                         .as(script)
@@ -271,6 +282,45 @@ class FailsClosedIT {
             """)
     void handlerCannotLoseARowWhoseKeyATriggerWouldSet(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);
+    }
+
+    /** An outcome of 0 says that the block has run. */
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            INSERT INTO token VALUES (150)                                                 => OTHERS                => 0
+            INSERT INTO post VALUES (150)                                                  => feature_not_supported => 0A000
+            INSERT INTO item VALUES (5) RETURNING xmax = 0 INTO found                      => OTHERS                => 0A000
+            INSERT INTO shift VALUES (1) ON CONFLICT (key) DO UPDATE SET at = NULL, key = 299 => OTHERS             => 0A000
+            INSERT INTO shift VALUES (1) ON CONFLICT (key) DO UPDATE SET key = excluded.key => OTHERS               => 0
+            INSERT INTO shift VALUES (1), (150) ON CONFLICT (key) DO NOTHING               => invalid_column_reference => 0A000
+            INSERT INTO tree VALUES (1, 2, 1), (150, 2, 1), (1, 1, NULL), (150, 1, NULL)   => foreign_key_violation => 0A000
+            INSERT INTO tree VALUES (1, 1, NULL), (150, 1, NULL)                           => unique_violation      => 0
+            INSERT INTO tree VALUES (150, 2, 1)                                            => foreign_key_violation => 0
+            UPDATE seat SET place = 3 - place WHERE random() >= 0                          => unique_violation      => 0A000
+            OPEN items;FETCH LAST FROM items INTO n;FETCH PRIOR FROM items INTO n          => OTHERS                => 0A000
+            """)
+    void handlerHidesNoErrorThatOnlyRangesCause(String code, String condition, String outcome) throws SQLException {
+        String cursor = code.startsWith("OPEN") ? "DECLARE n int;items CURSOR FOR SELECT key FROM item;" : "";
+        assertOutcome(
+                "BEGIN; DO $$%sBEGIN %s;EXCEPTION WHEN %s THEN END$$".formatted(cursor, code, condition), outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            ALTER TABLE token ALTER key DROP NOT NULL                                                        => 0A000
+            INSERT INTO tree VALUES (1, 2, 1), (150, 2, 1), (1, 1, NULL), (150, 1, NULL) RETURNING id        => 0A000
+            SET CONSTRAINTS ALL DEFERRED; INSERT INTO tree VALUES (1, 2, 1), (150, 2, 1), (1, 1, NULL), (150, 1, NULL) RETURNING id => 2 2 1 1
+            UPDATE seat SET place = 3 - place WHERE random() >= 0                                            => 0A000
+            DO 'BEGIN SET CONSTRAINTS ALL DEFERRED;END'; INSERT INTO tree VALUES (150, 2, 1)                 => 0A000
+            DO 'BEGIN SET CONSTRAINTS ALL DEFERRED;END'; INSERT INTO tree VALUES (1, 2, 1)                   => 1
+            DO 'BEGIN SET TRANSACTION READ ONLY;END'; INSERT INTO item VALUES (151)                          => 25006
+            UPDATE pg_settings SET setting = 'Asia/Tokyo' WHERE name = 'TimeZone'                            => 0A000
+            SELECT open_item(150, 'a'); SELECT open_item(1, 'b'); FETCH ALL a                                => 2
+            SELECT open_item(150, 'a'); SELECT open_item(1, 'a'); FETCH ALL a                                => 0A000
+            PREPARE p AS UPDATE item SET n = 1 WHERE key = 150; EXPLAIN EXECUTE p                            => 0A000
+            """)
+    void stateOfOneServerIsNotTakenForThatOfAll(String script, String outcome) throws SQLException {
+        assertOutcome("BEGIN; " + script, outcome);
     }
 
     @Test

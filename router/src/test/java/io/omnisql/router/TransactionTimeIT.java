@@ -44,12 +44,40 @@ class TransactionTimeIT {
               AS 'DECLARE t timestamptz := now(); BEGIN RETURN count(*) FROM product WHERE key = k AND seen < t; END';
             CREATE PROCEDURE see(k int, t timestamptz) LANGUAGE sql AS 'UPDATE product SET seen = t WHERE key = k';
             CREATE VIEW stale AS SELECT key FROM product WHERE seen < now();
+            CREATE FUNCTION is_before(t timestamptz, other timestamptz DEFAULT now()) RETURNS boolean LANGUAGE sql AS 'SELECT t < other';
+            CREATE TABLE archive (LIKE post);
+            CREATE TABLE slot (key int, starts timestamptz, made timestamptz);
+            CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+            CREATE TRIGGER skip BEFORE INSERT ON slot FOR EACH ROW WHEN (NEW.starts < now()) EXECUTE FUNCTION skip();
+            CREATE TABLE seat (LIKE slot);
+            CREATE FUNCTION stamp_and_skip() RETURNS trigger LANGUAGE plpgsql
+              AS 'BEGIN NEW.made := now(); IF NEW.starts < NEW.made THEN RETURN NULL; END IF; RETURN NEW; END';
+            CREATE TRIGGER skip BEFORE INSERT ON seat FOR EACH ROW EXECUTE FUNCTION stamp_and_skip();
+            CREATE TABLE note (LIKE slot);
+            CREATE FUNCTION stamp_any() RETURNS trigger LANGUAGE plpgsql
+              AS 'BEGIN NEW := jsonb_populate_record(NEW, jsonb_build_object(TG_ARGV[0], now())); RETURN NEW; END';
+            CREATE TRIGGER stamp BEFORE INSERT ON note FOR EACH ROW EXECUTE FUNCTION stamp_any('made');
+            CREATE TABLE sweep (key int);
+            CREATE FUNCTION sweep() RETURNS trigger LANGUAGE plpgsql
+              AS 'BEGIN DELETE FROM product WHERE key = 150 AND seen < now(); RETURN NULL; END';
+            CREATE CONSTRAINT TRIGGER sweep AFTER INSERT ON sweep INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION sweep();
+            CREATE TABLE item (key int PRIMARY KEY, name text, due timestamptz, created_at timestamptz DEFAULT now(), updated_at timestamptz);
+            INSERT INTO item (key, due) VALUES (1, '2020-01-01'), (150, '2020-01-01');
+            CREATE TABLE audit (key int, at timestamptz, item jsonb);
+            CREATE FUNCTION touch_both() RETURNS trigger LANGUAGE plpgsql AS $$DECLARE t timestamptz := now();
+              BEGIN IF TG_OP = 'INSERT' THEN NEW.created_at := t; END IF; NEW.updated_at := t; RETURN NEW; END$$;
+            CREATE TRIGGER touch BEFORE INSERT OR UPDATE ON item FOR EACH ROW EXECUTE FUNCTION touch_both();
+            CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$DECLARE a audit; BEGIN a = ROW(NEW.key, current_timestamp, NULL);
+              IF TG_OP = 'UPDATE' THEN a.item = to_jsonb(OLD); END IF; INSERT INTO audit VALUES (a.*); RETURN NULL; END$$;
+            CREATE TRIGGER audit AFTER INSERT OR UPDATE ON item FOR EACH ROW EXECUTE FUNCTION audit();
+            CREATE TABLE receipt (key int, at timestamptz DEFAULT now() CHECK (at <= now()));
             CREATE SCHEMA own;
             CREATE FUNCTION own.transaction_timestamp() RETURNS int LANGUAGE sql AS 'SELECT 7';
             CALL omnisql.shard_table('product', 'key', '{100,200}');
-            CALL omnisql.shard_table('post', 'key', together_with => 'product');
-            CALL omnisql.shard_table('booking', 'key', together_with => 'product');
-            CALL omnisql.shard_table('lease', 'key', together_with => 'product')""";
+            CREATE FUNCTION is_old(product) RETURNS boolean STABLE LANGUAGE sql AS 'SELECT $1.seen < now()'""";
+
+    private static final List<String> TABLES =
+            List.of("post", "booking", "lease", "archive", "slot", "seat", "note", "sweep", "item", "audit", "receipt");
 
     private static final String CALLS = """
             now(), pg_catalog.now(), "now" ( ), pg_catalog.transaction_timestamp(), CURRENT_TIMESTAMP, current_timestamp(2), localtimestamp,
@@ -64,6 +92,9 @@ class TransactionTimeIT {
     static void start() throws Exception {
         router = SharedDatabase.empty().router();
         router.execute(SCHEMA);
+        for (String table : TABLES) {
+            router.execute("CALL omnisql.shard_table('" + table + "', 'key', together_with => 'product')");
+        }
     }
 
     /** It is in a transaction. The groups may still be rolling back the previous test. */
@@ -140,6 +171,7 @@ class TransactionTimeIT {
             SELECT now(); INSERT INTO product VALUES (152, now()); INSERT INTO product VALUES (3, now()); SELECT count(DISTINCT seen) FROM product => 2
             SELECT 1; UPDATE product SET seen = now() WHERE key = 150; SELECT key FROM product WHERE seen = now()                     => 150
             INSERT INTO product VALUES (3, clock_timestamp()); SELECT key FROM product WHERE seen > now()                              => 3
+            INSERT INTO product VALUES (3, clock_timestamp()); INSERT INTO post VALUES (151, now()); SELECT key FROM product WHERE seen > now() => 3
             UPDATE product SET seen = now(); CLOSE ALL; SELECT count(*) FROM product WHERE seen = now()                                => 4
             UPDATE product SET seen = now(); SELECT key FROM product WHERE key = 150 AND seen = now()                                  => 150
             SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; CALL see(1, now()); CALL see(150, now()); DELETE FROM product WHERE seen < now() => 2
@@ -163,6 +195,7 @@ class TransactionTimeIT {
     @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
             CREATE VIEW v AS SELECT now()                       => pg_get_viewdef('v')
             CREATE MATERIALIZED VIEW v AS SELECT now()          => pg_get_viewdef('v')
+            EXPLAIN ANALYZE CREATE MATERIALIZED VIEW v AS SELECT now() => pg_get_viewdef('v')
             CREATE TABLE t (at timestamptz DEFAULT now())       => (SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 't'::regclass)
             CREATE FUNCTION f() RETURNS timestamptz RETURN now() => pg_get_functiondef('f'::regproc)
             PREPARE p AS SELECT now(); EXECUTE p                => (SELECT min(statement) FROM pg_prepared_statements WHERE name = 'p')
@@ -194,6 +227,10 @@ class TransactionTimeIT {
             SELECT now(); UPDATE post SET due = NULL; SELECT count(*) FROM post WHERE updated_at > now() - interval '1 hour'           => 2
             UPDATE product SET seen = now() WHERE key = 150; SELECT count_old(150)                                                    => 0
             SELECT now(); INSERT INTO booking VALUES (150, '3000-01-01')                                                              => 1
+            SELECT now(); INSERT INTO post VALUES (151); SELECT key, created_at FROM post WHERE due > now() ORDER BY created_at       => ``
+            INSERT INTO item (key) VALUES (2), (151); UPDATE item SET due = now() WHERE due < now()                                   => 2
+            SELECT now(); INSERT INTO item VALUES (151, 'a', now() + interval '1 day'); UPDATE item SET updated_at = now() WHERE key = 150; SELECT key FROM item WHERE key = 151 AND due > now() => 151
+            ALTER TABLE product ALTER seen SET DEFAULT now(); UPDATE product SET seen = now() WHERE seen < now()                       => 4
             SELECT now(); INSERT INTO lease VALUES (199, now() + interval '1 day')                                                    => 23514
             """)
     void defaultsAndTriggersWorkWithTheTimeOfTheirServer(String script, String outcome) throws SQLException {
@@ -221,7 +258,19 @@ class TransactionTimeIT {
                 "SELECT now() = 'now' FROM product WHERE key = 150",
                 "INSERT INTO booking VALUES (150, now())",
                 "INSERT INTO booking VALUES (1, now()), (150, now())",
-                "INSERT INTO lease VALUES (150, now())"
+                "INSERT INTO lease VALUES (150, now())",
+                "CALL see(150, now()); SELECT is_before(seen) FROM product WHERE key = 150",
+                "CALL see(150, now()); SELECT p.is_old FROM product p WHERE key = 150",
+                "INSERT INTO slot VALUES (150, now())",
+                "INSERT INTO seat VALUES (150, now())",
+                "INSERT INTO note VALUES (150); SELECT key FROM note WHERE made <= now()",
+                "INSERT INTO post VALUES (151); UPDATE post SET due = greatest(now(), created_at) WHERE key = 151",
+                "INSERT INTO post VALUES (151); INSERT INTO archive SELECT * FROM post WHERE key = 151; SELECT key FROM archive WHERE created_at <= now()",
+                "INSERT INTO post VALUES (151); ALTER TABLE post RENAME TO other; SELECT key FROM other WHERE created_at <= now()",
+                "INSERT INTO item VALUES (150) ON CONFLICT (key) DO UPDATE SET name = 'a' WHERE excluded.created_at = now()",
+                "CALL see(150, now()); ALTER TABLE product ALTER seen TYPE boolean USING seen < now()",
+                "INSERT INTO sweep VALUES (150); CALL see(150, now())",
+                "SELECT key FROM product WHERE key = 150; INSERT INTO receipt VALUES (1), (150)"
             })
     void comparisonWithTheTimeOfStoredCodeInAnotherServerIsRefused(String script) throws SQLException {
         assertOutcome("SELECT now(); " + script, "0A000");

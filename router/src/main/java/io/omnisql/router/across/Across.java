@@ -463,6 +463,7 @@ public final class Across implements AutoCloseable {
         if (relay.hasFailed() && error.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE) && reach.mayActAsOwner()) {
             return Relay.lacksPrivilege(error);
         }
+        Limits.checkViolation(reach, error);
         boolean isOwn = !relay.hasFailed()
                 && (error.sqlState().matches("42...|0A000")
                         || error.message().matches("foreign table .* does not allow .*"));

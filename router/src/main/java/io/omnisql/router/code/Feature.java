@@ -24,10 +24,8 @@ public enum Feature {
     OBJECT_NUMBER,
     /** A column of a sharded table in which triggers store the object ids of their groups. */
     GROUP_OBJECT_NUMBER,
-    /** The time at which the transaction has begun, as a result or in a variable. */
+    /** The time at which the transaction has begun, as a value. */
     TIME,
-    /** That time as a value for a column. */
-    STORED_TIME,
     /** That time in a condition. */
     TIME_CONDITION,
     /** A value from that time minus something. */
@@ -36,6 +34,8 @@ public enum Feature {
     PAST_CONDITION,
     /** current_date. */
     DATE,
+    /** A later time, such as clock_timestamp(). */
+    CLOCK,
     /** A trigger's variable for its table, outside of RAISE and pg_partition_root. */
     TRIGGER_TABLE,
     /** Such a variable in pg_partition_root. */
@@ -100,6 +100,10 @@ public enum Feature {
     CATCH_DENIAL,
     /** A handler that names the error of a check, or its class. A row without a shard key gets that error too. */
     CATCH_CHECK,
+    /** A handler that names the error of a foreign key, or its class. */
+    CATCH_FOREIGN_KEY,
+    /** Likewise for a unique or an exclusion constraint. */
+    CATCH_DUPLICATE,
     /** A BEFORE INSERT trigger that may set the shard key. */
     KEY_TRIGGER,
     /** A handler that names the error of the guards. */
@@ -111,6 +115,8 @@ public enum Feature {
     /** One that compares the message of a violation with strings. */
     VIOLATION_MESSAGE,
     GROUP_BY,
+    /** FETCH or MOVE in code, in any direction but that of the next rows. */
+    BACKWARD_FETCH,
     /** INSERT, UPDATE, DELETE, MERGE or COPY FROM. */
     WRITE,
     /** EXECUTE of a computed text, which may name any table. */
@@ -125,6 +131,8 @@ public enum Feature {
                     CATCH_PARTITIONING,
                     CATCH_DENIAL,
                     CATCH_CHECK,
+                    CATCH_FOREIGN_KEY,
+                    CATCH_DUPLICATE,
                     CATCH_GUARDS,
                     ERROR_FIELDS,
                     VIOLATION_NAMES,
@@ -133,7 +141,7 @@ public enum Feature {
                     OWN_CONTEXT,
                     VOLATILE,
                     TIME,
-                    STORED_TIME,
+                    CLOCK,
                     DATE,
                     TIME_CONDITION,
                     PAST_TIME,

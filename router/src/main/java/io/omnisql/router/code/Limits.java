@@ -1,5 +1,6 @@
 package io.omnisql.router.code;
 
+import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.code.Reference.Use;
 import io.omnisql.router.wire.Sql;
@@ -13,6 +14,8 @@ public final class Limits {
     private static final String ONE_KEY = "Send one statement for each shard key, or set omnisql.shard_key.";
     private static final String BY_NAME =
             "Store the object as regclass or by its name, or send one statement for each shard key.";
+    private static final String DEFER =
+            "Make the constraint INITIALLY DEFERRED, or send one statement for each shard key.";
     private static final String OWN_STATEMENT = "Run that code in a statement of its own, such as UPDATE.";
 
     private Limits() {}
@@ -25,9 +28,7 @@ public final class Limits {
             if (reach.has(Feature.DEFINITION)) {
                 checkHandlerOfDefinitions(definition, reach.code());
             }
-            if (reach.has(Feature.KEY_TRIGGER)) {
-                checkHandlerOfMissingKey(definition, reach.code());
-            }
+            checkHandlerOfWrites(definition, reach.code());
             if (reach.has(Feature.CATCH_GUARDS)) {
                 checkHandlerInCommit(definition, reach.code());
             }
@@ -138,17 +139,35 @@ public final class Limits {
         }
     }
 
-    /** PostgreSQL looks for a row's range before it fires triggers. The handler would hide that error, and the row would be missing. */
-    private static void checkHandlerOfMissingKey(Definition handler, SchemaCode code) {
-        if ((handler.usage().has(Feature.CATCH_ALL) || handler.usage().has(Feature.CATCH_CHECK))
-                && code.closure(handler, _ -> true).stream()
-                        .skip(1)
-                        .anyMatch(each -> each.usage().has(Feature.KEY_TRIGGER))) {
-            throw refusal(
-                    handler,
-                    "has an EXCEPTION clause that could hide the refusal of a row whose shard key a trigger would set",
-                    "Set the key by a default, or catch only conditions such as unique_violation.");
+    /**
+     * PostgreSQL refuses some writes only because their table is partitioned. A row without a key gets a check violation before any trigger has
+     * fired, and the others get 0A000. The handler would hide that error, and the write would be missing.
+     */
+    private static void checkHandlerOfWrites(Definition handler, SchemaCode code) {
+        boolean catchesRefusals =
+                handler.usage().has(Feature.CATCH_ALL) || handler.usage().has(Feature.CATCH_PARTITIONING);
+        if (!catchesRefusals && !handler.usage().has(Feature.CATCH_CHECK)) {
+            return;
         }
+        for (Definition covered : code.closure(handler, _ -> true)) {
+            Usage usage = covered.usage();
+            if (usage.has(Feature.KEY_TRIGGER) && !covered.equals(handler)) {
+                throw hiddenWrite(handler, "a row whose shard key a trigger would set");
+            }
+            if (catchesRefusals && code.mayChangeKeyInUpsert(usage)) {
+                throw hiddenWrite(handler, "an upsert that changes the shard key");
+            }
+            if (catchesRefusals && usage.has(Feature.ROW_VERSION) && code.writesShardedTable(usage)) {
+                throw hiddenWrite(handler, "a write that returns system columns");
+            }
+        }
+    }
+
+    private static SqlFailure hiddenWrite(Definition handler, String write) {
+        return refusal(
+                handler,
+                "has an EXCEPTION clause that could hide the refusal of " + write,
+                "Catch only conditions such as unique_violation.");
     }
 
     /** A handler must not hide an error of DDL that one PostgreSQL would have run. */
@@ -244,6 +263,7 @@ public final class Limits {
         checkObjectIds(called);
         called.forEach(definition -> checkErrorFields(definition, reach.code()));
         checkHandlers(reach.underHandlers());
+        called.forEach(definition -> checkHandlerOfViolations(definition, reach.code()));
         checkAfterTriggers(reach, called);
         checkOrderOfTriggers(reach);
         called.forEach(definition -> checkContext(definition, reach.code()));
@@ -293,7 +313,35 @@ public final class Limits {
     private static void checkHandlers(List<Definition> covered) {
         refuse(covered, Feature.WRITE, "a write under a handler such as WHEN OTHERS");
         refuse(covered, Feature.GROUP_BY, "GROUP BY under a handler such as WHEN OTHERS");
+        refuse(covered, Feature.BACKWARD_FETCH, "a cursor that reads backward under a handler such as WHEN OTHERS");
         refuse(covered, Feature.DYNAMIC, "EXECUTE under a handler such as WHEN OTHERS");
+    }
+
+    /** A group checks a constraint when it has written a row or a range, although the rest of the statement could still satisfy it. */
+    private static void checkHandlerOfViolations(Definition handler, SchemaCode code) {
+        Usage usage = handler.usage();
+        if ((usage.has(Feature.CATCH_FOREIGN_KEY) && mayViolateMidway(handler, code, true))
+                || (usage.has(Feature.CATCH_DUPLICATE) && mayViolateMidway(handler, code, false))) {
+            throw refusal(
+                    handler,
+                    "has an EXCEPTION clause for a constraint that the groups would check before the end of a statement",
+                    DEFER);
+        }
+    }
+
+    /** Throws 0A000 if this error of a statement across groups may come from such an early check. */
+    public static void checkViolation(Reach reach, SqlError error) {
+        boolean isOfForeignKey = error.sqlState().equals("23503");
+        if ((isOfForeignKey || error.sqlState().matches("23505|23P01"))
+                && mayViolateMidway(reach.all().getFirst(), reach.code(), isOfForeignKey)) {
+            throw Sql.unsupported(
+                    "a group has checked a constraint before the end of the statement: " + error.message(), DEFER);
+        }
+    }
+
+    private static boolean mayViolateMidway(Definition start, SchemaCode code, boolean isForeignKey) {
+        return code.closure(start, each -> !each.isTrigger()).stream()
+                .anyMatch(each -> code.mayViolateMidway(each, isForeignKey));
     }
 
     /** The groups run triggers with the role and the settings of the session. */

@@ -22,6 +22,8 @@ record Reference(Use use, String name) {
         FIELD,
         /** Any name, which may be that of a column. */
         COLUMN,
+        /** A column to which the DO UPDATE of an upsert within code may give a new value. */
+        UPSERT,
         /** A word that a handler compares with the message of a violation. */
         MESSAGE,
         /** DDL evaluates an expression on the columns of a table; with an empty name, the default of a domain. Like the next two, it implies no READ. */

@@ -25,60 +25,23 @@ import org.jspecify.annotations.Nullable;
 /** The views, functions, triggers and defaults of one version of the schema, by the use that runs them. Immutable. */
 public final class SchemaCode {
     /** That of an empty database. */
-    public static final SchemaCode NONE = new SchemaCode(Map.of(), Set.of(), Set.of(), Set.of());
+    public static final SchemaCode NONE = new SchemaCode(Map.of(), SchemaTables.NONE);
 
     private static final int FIRST_CLIENT_OID = 16_384;
 
-    private static final String SHARDED_TABLES =
-            "SELECT relname FROM omnisql.sharded_table JOIN pg_catalog.pg_class ON oid = relation";
-
-    private static final String INDEXES_AND_SEQUENCES = """
-            SELECT relname FROM pg_catalog.pg_class WHERE relkind IN ('i', 'I', 'S') AND oid IN (
-              SELECT indexrelid FROM omnisql.sharded_table JOIN pg_catalog.pg_index ON indrelid = relation
-              UNION ALL SELECT objid FROM omnisql.sharded_table
-              JOIN pg_catalog.pg_depend ON refclassid = 'pg_catalog.pg_class'::pg_catalog.regclass AND refobjid = relation)""";
-
-    private static final String FOREIGN_KEYS =
-            "SELECT conname FROM omnisql.sharded_table JOIN pg_catalog.pg_constraint ON confrelid = relation";
-
-    private static final String REFERENCE_TABLES =
-            "SELECT relname FROM omnisql.reference_table JOIN pg_catalog.pg_class ON oid = relation";
-
     private final Map<Reference, List<Definition>> definitions;
     private final Set<Reference> implicitUses = new HashSet<>();
-    private final Set<String> shardedTables;
+    private final SchemaTables tables;
 
-    /** The indexes and sequences of sharded tables, and the foreign keys to them. */
-    private final Set<String> shardedParts;
-
-    private final Set<String> referenceTables;
-
-    private SchemaCode(
-            Map<Reference, List<Definition>> definitions,
-            Set<String> shardedTables,
-            Set<String> shardedParts,
-            Set<String> referenceTables) {
+    private SchemaCode(Map<Reference, List<Definition>> definitions, SchemaTables tables) {
         this.definitions = definitions;
-        this.shardedTables = shardedTables;
-        this.shardedParts = shardedParts;
-        this.referenceTables = referenceTables;
+        this.tables = tables;
         definitions.forEach((use, run) -> run.forEach(each -> addImplicit(implicitUses, use, each.condition())));
     }
 
     /** Reads the schema that this session sees, in a group or in the router's PostgreSQL, without temporary objects. */
     public static SchemaCode read(Backend session) throws IOException {
-        return new SchemaCode(
-                        Map.of(),
-                        names(session, SHARDED_TABLES),
-                        names(session, INDEXES_AND_SEQUENCES + " UNION " + FOREIGN_KEYS),
-                        names(session, REFERENCE_TABLES))
-                .with(rows(session, false));
-    }
-
-    private static Set<String> names(Backend session, String query) throws IOException {
-        return session.execute(query).stream()
-                .map(row -> Messages.raw(row.text(0)))
-                .collect(Collectors.toSet());
+        return new SchemaCode(Map.of(), SchemaTables.read(session)).with(rows(session, false));
     }
 
     /** The code of the permanent objects or of the session's temporary ones, for {@link #with}. */
@@ -102,14 +65,14 @@ public final class SchemaCode {
                     .forEach(use ->
                             all.computeIfAbsent(use, _ -> new ArrayList<>()).add(definition));
         }
-        var whole = new SchemaCode(all, shardedTables, shardedParts, referenceTables);
+        var whole = new SchemaCode(all, tables);
         Map<Reference, List<Definition>> kept = new HashMap<>();
         all.forEach((use, run) -> kept.put(
                 use,
                 run.stream()
                         .filter(each -> !each.isImplicit() || !whole.onlyComputes(each))
                         .toList()));
-        return new SchemaCode(kept, shardedTables, shardedParts, referenceTables);
+        return new SchemaCode(kept, tables);
     }
 
     private static Stream<Reference> usesOf(Row row) {
@@ -149,6 +112,7 @@ public final class SchemaCode {
         return closure(definition, _ -> true).stream()
                 .map(Definition::usage)
                 .allMatch(usage -> usage.features().stream().allMatch(Feature::isHarmlessAlone)
+                        && !StoredTimes.takesTime(usage)
                         && usage.references().stream().noneMatch(reference -> reference.use() == Use.READ));
     }
 
@@ -206,54 +170,78 @@ public final class SchemaCode {
 
     /** Whether a text may use a sharded table in this way. */
     boolean mayUseShardedTable(Usage usage, Use use) {
-        return usage.usesAny(use, shardedTables) || (usage.has(Feature.DYNAMIC) && !shardedTables.isEmpty());
+        return usage.usesAny(use, tables.sharded())
+                || (usage.has(Feature.DYNAMIC) && !tables.sharded().isEmpty());
     }
 
     /** Whether a text may run DDL on a sharded table. Dynamic SQL that only creates and drops temporary objects does not. */
     boolean mayDefineShardedTable(Usage usage) {
         boolean hasKnownTargets = usage.has(Feature.TEMPORARY) && !usage.has(Feature.COMPUTED_DEFINITION);
-        return usage.usesAny(Use.DEFINE, shardedTables)
-                || (usage.has(Feature.ALTERS_INDEX_OR_SEQUENCE) && usage.usesAny(Use.DEFINE, shardedParts))
+        return usage.usesAny(Use.DEFINE, tables.sharded())
+                || (usage.has(Feature.ALTERS_INDEX_OR_SEQUENCE) && usage.usesAny(Use.DEFINE, tables.shardedParts()))
                 || (!hasKnownTargets && usage.has(Feature.DEFINITION) && mayUseShardedTable(usage, Use.DEFINE));
     }
 
     /** Whether a handler looks for a name in a message that has the name of a range instead. */
     boolean seeksShardedName(Usage usage) {
         return usage.has(Feature.VIOLATION_MESSAGE)
-                && (usage.usesAny(Use.MESSAGE, shardedTables) || usage.usesAny(Use.MESSAGE, shardedParts));
+                && (usage.usesAny(Use.MESSAGE, tables.sharded()) || usage.usesAny(Use.MESSAGE, tables.shardedParts()));
     }
 
     /** Whether a table of this name has rows outside group 1. */
     boolean isInSeveralGroups(String table) {
-        return shardedTables.contains(table) || referenceTables.contains(table);
+        return tables.sharded().contains(table) || tables.reference().contains(table);
     }
 
     boolean isReferenceTable(String table) {
-        return referenceTables.contains(table);
+        return tables.reference().contains(table);
     }
 
     /** Whether a text names a sharded table as one that it writes to. */
     boolean writesShardedTable(Usage usage) {
-        return usage.references().stream().anyMatch(use -> use.isWrite() && shardedTables.contains(use.name()));
+        return usage.references().stream()
+                .anyMatch(use -> use.isWrite() && tables.sharded().contains(use.name()));
+    }
+
+    /** Whether an upsert in a text may give a row of a sharded table another key. */
+    boolean mayChangeKeyInUpsert(Usage usage) {
+        return tables.shardKeys().entrySet().stream()
+                .anyMatch(table -> usage.references().contains(new Reference(Use.INSERT, table.getKey()))
+                        && usage.usesAny(Use.UPSERT, table.getValue()));
+    }
+
+    /** Whether a text writes to both tables of such a constraint, which can then be violated until the end of its statement. */
+    boolean mayViolateMidway(Definition text, boolean isForeignKey) {
+        Set<String> written =
+                writes(List.of(text)).stream().map(Reference::name).collect(Collectors.toSet());
+        return tables.lateConstraints().stream()
+                .anyMatch(each -> each.isForeignKey() == isForeignKey
+                        && written.contains(each.table())
+                        && written.contains(each.other()));
+    }
+
+    /** See {@link SchemaTables#timeColumns}. */
+    Set<String> timeColumns() {
+        return tables.timeColumns();
     }
 
     /** Whether a text names a reference table. */
     boolean usesReferenceTable(Usage usage) {
-        return usage.usesAny(Use.READ, referenceTables);
+        return usage.usesAny(Use.READ, tables.reference());
     }
 
     /** Whether these texts may write to a reference table, also through views. */
     boolean mayWriteReferenceTable(List<Definition> reached) {
-        return mayWrite(reached, referenceTables);
+        return mayWrite(reached, tables.reference());
     }
 
     /** Whether these texts may write to a sharded table, also through views. */
     boolean mayWriteShardedTable(List<Definition> reached) {
-        return mayWrite(reached, shardedTables);
+        return mayWrite(reached, tables.sharded());
     }
 
-    private boolean mayWrite(List<Definition> reached, Set<String> tables) {
-        return !tables.isEmpty() && writes(reached).stream().anyMatch(write -> tables.contains(write.name()));
+    private boolean mayWrite(List<Definition> reached, Set<String> names) {
+        return !names.isEmpty() && writes(reached).stream().anyMatch(write -> names.contains(write.name()));
     }
 
     /** The writes of these texts, also through views. */

@@ -1,5 +1,7 @@
 package io.omnisql.router.code;
 
+import static io.omnisql.router.code.TriggerRow.ANY_COLUMN;
+
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
@@ -8,13 +10,13 @@ import io.omnisql.router.code.Definition.Kind;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Sql;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,20 +27,25 @@ import java.util.stream.Stream;
 public final class StoredTimes {
     private static final int STAMPS_MAX = 100_000;
 
-    /** Every text contains it. */
-    private static final String ANY_COLUMN = "";
-
-    /** {@code called.sql} gives this form also to the default of a date or a time. */
-    private static final Pattern ASSIGNMENT =
-            Pattern.compile("new\"?\\s*+\\.\\s*+(\"[^\"]{1,63}+\"|[^\\s\":=;,()\\[.]{1,63}+)(?=\\s*+(?::?=|[\\[.]))");
-
-    private static final Pattern COMPARISON = Pattern.compile("\\b(?:if|when|where|while|assert)\\b|[<>]");
+    /** Its stamps count for every table. */
+    private static final String ANY_TABLE = "";
 
     /** Where a text runs, and whose time it gets there. Across groups, it can read and write the rows of any group. */
     public record Place(Site site, Clock clock) {}
 
     /** A time that a text has stored in a column, in lower case. */
     private record Stamp(Place place, String column) {}
+
+    /**
+     * Code that has a time, and may compare it with the rows of these tables.
+     *
+     * @param isInCondition whether it may do so with a column of any type
+     */
+    private record Comparison(
+            String title, Place place, Set<String> tables, Operands operands, boolean isInCondition) {}
+
+    /** Those of deferrable triggers, which can run after any later statement, by title and place. */
+    private final Map<List<Object>, Comparison> deferred = new HashMap<>();
 
     /** By the raw name of the table. */
     private final Map<String, Set<Stamp>> stamps = new HashMap<>();
@@ -85,13 +92,15 @@ public final class StoredTimes {
     }
 
     private static boolean takesTime(Definition definition) {
-        return yieldsTime(definition)
-                || definition.usage().has(Feature.TIME_CONDITION)
-                || definition.usage().has(Feature.PAST_CONDITION);
+        return takesTime(definition.usage());
+    }
+
+    static boolean takesTime(Usage usage) {
+        return usage.has(Feature.TIME) || usage.has(Feature.TIME_CONDITION) || usage.has(Feature.PAST_CONDITION);
     }
 
     private static boolean yieldsTime(Definition definition) {
-        return definition.usage().has(Feature.TIME) || definition.usage().has(Feature.STORED_TIME);
+        return definition.usage().has(Feature.TIME);
     }
 
     /**
@@ -103,34 +112,53 @@ public final class StoredTimes {
      * @param groups where its triggers may have run
      */
     public void follow(Reach reach, String text, boolean isCode, Clock ofText, Place server, List<Place> groups) {
-        var run = new Run(reach, text.toLowerCase(Locale.ROOT));
+        var run = new Run(reach, text, isCode);
         var own = new Place(server.site, ofText);
-        boolean seesOwnWrites = isCode || run.seesOwnWrites();
-        if (!seesOwnWrites) {
-            run.checkStatement(own, server);
-        }
+        List<Comparison> ofStatement = run.comparisonsOfStatement(own, server);
+        ofStatement.forEach(run::check);
         run.noteStatement(own, server);
-        List<Definition> defaults = Stream.concat(reach.called().stream(), updatedDefaults(reach))
+        List<Comparison> forRows = new ArrayList<>();
+        Stream.concat(reach.called().stream(), updatedDefaults(reach))
                 .filter(StoredTimes::isForRows)
-                .toList();
-        List<Definition> triggers = reach.triggered().stream()
+                .forEach(each -> run.note(each, server, forRows));
+        reach.triggered().stream()
                 .filter(StoredTimes::isForRows)
                 .distinct()
-                .toList();
-        defaults.forEach(each -> run.note(each, server));
-        triggers.forEach(each -> groups.forEach(group -> run.note(each, group)));
-        if (seesOwnWrites) {
-            run.checkStatement(own, server);
+                .forEach(each -> groups.forEach(group -> run.note(each, group, forRows)));
+        boolean seesOwnWrites = isCode || reach.mayWriteInFunctions();
+        for (Comparison each : ofStatement) {
+            run.check(
+                    seesOwnWrites
+                            ? each
+                            : new Comparison(
+                                    each.title, each.place, each.tables, each.operands.ofWrittenRows(), false));
         }
-        defaults.forEach(each -> run.check(each, server));
-        triggers.forEach(each -> groups.forEach(group -> run.check(each, group)));
+        forRows.forEach(run::check);
         run.noteCopies(server.site);
+        deferred.values().forEach(run::check);
         hasPastTime |= reach.has(Feature.PAST_TIME) && reach.mayWrite();
     }
 
-    /** Notes an ALTER TABLE, which may have filled a column with the time of this group. */
-    public void followAlter(Reach reach, Place group) {
-        tablesOf(reach.all()).forEach(table -> add(table, new Stamp(group, ANY_COLUMN)));
+    /** Like {@link #follow}, for an ALTER TABLE that may have filled a column in these groups. {@code readsRows} says that it has USING. */
+    public void followAlter(Reach reach, String text, boolean readsRows, List<Place> groups) {
+        var run = new Run(reach, text, false);
+        for (Place group : groups) {
+            if (readsRows) {
+                run.comparisonsOfStatement(group, group).forEach(run::check);
+            }
+            if (yieldsTime(run.statement)) {
+                tablesOf(reach.all()).forEach(table -> add(table, new Stamp(group, ANY_COLUMN)));
+            }
+        }
+    }
+
+    /** Notes that a table or a column can have got another name. */
+    public void forgetNames() {
+        stamps.values().stream()
+                .flatMap(Set::stream)
+                .map(stamp -> new Stamp(stamp.place, ANY_COLUMN))
+                .toList()
+                .forEach(stamp -> add(ANY_TABLE, stamp));
     }
 
     private static boolean isForRows(Definition definition) {
@@ -160,27 +188,27 @@ public final class StoredTimes {
                 "Defaults, triggers and functions get the time of their server. Give them now() as a value.");
     }
 
-    /** One statement, with its text in lower case. */
+    /** One statement. */
     private final class Run {
         private final Reach reach;
         private final SchemaCode code;
         private final String text;
+        private final boolean isCode;
         private final Definition statement;
 
         /** The functions, views and policies that it uses itself. */
         private final List<Definition> called;
 
         private final Set<String> written;
-        private final boolean mayHaveOldTimes;
 
-        Run(Reach reach, String text) {
+        Run(Reach reach, String text, boolean isCode) {
             this.reach = reach;
             this.code = reach.code();
-            this.text = text;
+            this.text = text.toLowerCase(Locale.ROOT);
+            this.isCode = isCode;
             this.statement = reach.all().getFirst();
             this.called = withCalls(statement).stream().skip(1).toList();
             this.written = writesOf(reach.all());
-            this.mayHaveOldTimes = hasPastTime || recent.isOver();
         }
 
         private List<Definition> withCalls(Definition start) {
@@ -191,54 +219,52 @@ public final class StoredTimes {
             return code.writes(texts).stream().map(Reference::name).collect(Collectors.toSet());
         }
 
-        /** A time in a variable or a result can get into any condition. */
+        private Operands operandsOf(List<Definition> texts) {
+            boolean isDynamic = texts.stream().anyMatch(each -> each.usage().has(Feature.DYNAMIC));
+            var operands = new Operands();
+            for (Definition each : texts) {
+                boolean isOfClient = each.kind() == Kind.STATEMENT;
+                operands.add(isOfClient ? text : each.source(), isOfClient, isDynamic || (isOfClient && isCode));
+            }
+            return operands;
+        }
+
+        private boolean hasCondition(Definition definition) {
+            boolean mayHaveOldTimes = hasPastTime || recent.isOver() || reach.has(Feature.PAST_TIME);
+            return definition.usage().has(Feature.TIME_CONDITION)
+                    || (definition.usage().has(Feature.PAST_CONDITION) && mayHaveOldTimes);
+        }
+
+        /** A time that is a value can get into any condition, through a variable or a column. */
         private boolean mayCompare(Definition definition) {
-            Usage usage = definition.usage();
-            return usage.has(Feature.TIME)
-                    || usage.has(Feature.TIME_CONDITION)
-                    || (usage.has(Feature.PAST_CONDITION) && (mayHaveOldTimes || reach.has(Feature.PAST_TIME)));
+            return yieldsTime(definition) || hasCondition(definition);
         }
 
-        boolean seesOwnWrites() {
-            return reach.mayWriteInFunctions()
-                    || (text.contains("returning")
-                            && (statement.usage().has(Feature.TIME)
-                                    || called.stream().anyMatch(this::mayCompare)));
-        }
-
-        void checkStatement(Place own, Place server) {
+        List<Comparison> comparisonsOfStatement(Place own, Place server) {
             List<Definition> all = withCalls(statement);
+            List<Comparison> found = new ArrayList<>();
             if (mayCompare(statement)) {
-                checkTables(statement, own, tablesOf(all), all);
+                found.add(new Comparison(
+                        statement.title(), own, tablesOf(all), operandsOf(all), hasCondition(statement)));
             }
             called.stream().filter(this::mayCompare).findAny().ifPresent(comparing -> {
                 if (!own.equals(server) && takesTime(statement)) {
                     throw refusal(comparing.title(), "that of the statement, which is from another server");
                 }
-                checkTables(comparing, server, tablesOf(all), all);
+                boolean isInCondition = all.stream().anyMatch(this::hasCondition);
+                found.add(new Comparison(comparing.title(), server, tablesOf(all), operandsOf(all), isInCondition));
             });
+            return found;
         }
 
-        /** A trigger also sees the rows that the statement writes. */
-        void check(Definition forRows, Place place) {
-            List<Definition> all = withCalls(forRows);
-            if (all.stream().anyMatch(this::mayCompare)) {
-                Set<String> tables = new HashSet<>(tablesOf(all));
-                if (forRows.isTrigger()
-                        && all.stream()
-                                .anyMatch(each ->
-                                        COMPARISON.matcher(each.source()).find())) {
-                    tables.addAll(written);
-                }
-                checkTables(forRows, place, tables, all);
-            }
-        }
-
-        private void checkTables(Definition comparing, Place place, Set<String> tables, List<Definition> texts) {
-            for (String table : tables) {
-                if (seen(table, place.site, texts).anyMatch(stamp -> !stamp.place.clock.equals(place.clock))) {
+        void check(Comparison comparison) {
+            for (String table : comparison.tables) {
+                if (stampsIn(table, comparison.place.site)
+                        .filter(stamp -> !stamp.place.clock.equals(comparison.place.clock))
+                        .anyMatch(stamp -> isAmong(stamp, comparison.operands)
+                                || (comparison.isInCondition && stamp.column.equals(ANY_COLUMN)))) {
                     throw refusal(
-                            comparing.title(),
+                            comparison.title,
                             "that of another server, which the transaction may have stored in table "
                                     + Messages.utf8(table));
                 }
@@ -246,15 +272,17 @@ public final class StoredTimes {
         }
 
         /** A group sees the rows that another has written only in a reference table. */
-        private Stream<Stamp> seen(String table, Site site, List<Definition> texts) {
-            return stamps.getOrDefault(table, Set.of()).stream()
+        private Stream<Stamp> stampsIn(String table, Site site) {
+            return Stream.of(table, ANY_TABLE)
+                    .flatMap(each -> stamps.getOrDefault(each, Set.of()).stream())
                     .filter(stamp -> stamp.place.site.equals(site)
                             || stamp.place.site instanceof Site.Router
                             || site instanceof Site.Router
-                            || code.isReferenceTable(table))
-                    .filter(stamp -> texts.stream()
-                            .anyMatch(each ->
-                                    (each.kind() == Kind.STATEMENT ? text : each.source()).contains(stamp.column)));
+                            || code.isReferenceTable(table));
+        }
+
+        private boolean isAmong(Stamp stamp, Operands operands) {
+            return operands.hasAny(stamp.column.equals(ANY_COLUMN) ? code.timeColumns() : Set.of(stamp.column));
         }
 
         void noteStatement(Place own, Place server) {
@@ -266,40 +294,64 @@ public final class StoredTimes {
             }
         }
 
-        void note(Definition forRows, Place place) {
+        /** Notes the stamps of a default or a trigger, and collects its comparison. A trigger also sees the rows that the statement writes. */
+        void note(Definition forRows, Place place, List<Comparison> comparisons) {
             List<Definition> all = withCalls(forRows);
             if (all.stream().anyMatch(StoredTimes::yieldsTime)) {
                 writesOf(code.closure(forRows, _ -> true)).forEach(table -> add(table, new Stamp(place, ANY_COLUMN)));
-                for (String column : columnsOf(forRows, all)) {
+                for (String column : columnsOf(forRows)) {
                     written.forEach(table -> add(table, new Stamp(place, column)));
                 }
             }
-        }
-
-        /** The columns of its own row in which a default or a trigger may store the time. */
-        private List<String> columnsOf(Definition forRows, List<Definition> all) {
-            List<String> assigned = all.stream()
-                    .flatMap(each -> ASSIGNMENT.matcher(each.source()).results())
-                    .map(found -> found.group(1).replace("\"", ""))
-                    .toList();
-            return switch (forRows.kind()) {
-                case DEFAULT -> assigned.isEmpty() ? List.of(ANY_COLUMN) : assigned;
-                case TRIGGER ->
-                    all.stream().anyMatch(each -> each.usage().has(Feature.TIME)) ? List.of(ANY_COLUMN) : assigned;
-                default -> List.of();
-            };
-        }
-
-        /** A time that it reads can get into any column that it writes. */
-        void noteCopies(Site site) {
-            List<Definition> readers = reach.all().stream()
-                    .filter(each -> !isForRows(each) || withCalls(each).stream().noneMatch(StoredTimes::yieldsTime))
-                    .toList();
-            for (String table : written.isEmpty() ? Set.<String>of() : tablesOf(reach.all())) {
-                for (Stamp read : seen(table, site, readers).toList()) {
-                    written.forEach(to -> add(to, new Stamp(new Place(site, read.place.clock), ANY_COLUMN)));
+            if (all.stream().anyMatch(this::mayCompare)) {
+                Set<String> tables = new HashSet<>(tablesOf(all));
+                tables.addAll(forRows.isTrigger() ? written : Set.of());
+                var comparison = new Comparison(
+                        forRows.title(),
+                        place,
+                        tables,
+                        operandsOf(all),
+                        all.stream().anyMatch(this::hasCondition));
+                comparisons.add(comparison);
+                if (forRows.usage().has(Feature.DEFERRED)) {
+                    deferred.put(List.of(forRows.title(), place), comparison);
                 }
             }
+        }
+
+        /** The columns of its own row in which it may store the time. {@code called.sql} names that of a default as a trigger would. */
+        private Set<String> columnsOf(Definition forRows) {
+            Set<String> assigned = forRows.kind() == Kind.DEFAULT || forRows.kind() == Kind.TRIGGER
+                    ? TriggerRow.assignedBy(forRows.source())
+                    : Set.of();
+            return forRows.kind() == Kind.DEFAULT && assigned.isEmpty() ? Set.of(ANY_COLUMN) : assigned;
+        }
+
+        /** A time that it reads can get into any column that it writes. Triggers can copy their rows into the tables to which they add some. */
+        void noteCopies(Site site) {
+            if (written.isEmpty() || count == 0) {
+                return;
+            }
+            Operands operands = operandsOf(reach.all().stream()
+                    .filter(each -> !isForRows(each) || withCalls(each).stream().noneMatch(StoredTimes::yieldsTime))
+                    .toList());
+            Set<String> ofTriggers = code.writes(reach.triggered()).stream()
+                    .filter(write -> write.use() == Reference.Use.INSERT)
+                    .map(Reference::name)
+                    .collect(Collectors.toSet());
+            boolean hasStar = operandsOf(withCalls(statement)).hasStar();
+            for (String from : tablesOf(reach.all())) {
+                for (Stamp read : stampsIn(from, site).toList()) {
+                    boolean isOperand = isAmong(read, operands);
+                    written.stream()
+                            .filter(to -> isOperand || (!to.equals(from) && copiesRows(from, to, hasStar, ofTriggers)))
+                            .forEach(to -> add(to, new Stamp(new Place(site, read.place.clock), ANY_COLUMN)));
+                }
+            }
+        }
+
+        private boolean copiesRows(String from, String to, boolean hasStar, Set<String> ofTriggers) {
+            return ofTriggers.contains(to) ? written.contains(from) : hasStar && !ofTriggers.contains(from);
         }
     }
 }

@@ -29,10 +29,6 @@ final class UsageScanner {
             Pattern.compile("\\('(?:\\w+\\.)?([a-z_][a-z_0-9]{0,62})'(?:::regclass)?\\)");
     private static final Pattern MINUS = Pattern.compile("(?:\\([\\s\\d]*+\\))?\\s*+-");
 
-    /** The subtraction of anything but a constant or a parameter, which may be another time. */
-    private static final Pattern MINUS_TIME =
-            Pattern.compile(MINUS + "\\s*+(?!interval\\b|['$\\d])", Pattern.CASE_INSENSITIVE);
-
     /** Hours are also in the form that PostgreSQL prints for a view. */
     private static final Pattern MINUS_HOURS = Pattern.compile(
             MINUS + "\\s*+(?:interval\\s*+)?'(?:[1-9]\\d*+ ?(?:hour|day|week|mon|month|year)s?|(?!00)\\d\\d:00:00)'"
@@ -41,6 +37,9 @@ final class UsageScanner {
 
     /** The cast of an object's name to its id, from the next token on. */
     private static final Pattern TO_NUMBER = Pattern.compile("[\\s)]*+::\\s*+(?:big)?int", Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern FROM_EXCLUDED = Pattern.compile(
+            "=\\s*+excluded\\.\"?+(\\w++)\"?+\\s*+(?:[,;]|where\\b|returning\\b)", Pattern.CASE_INSENSITIVE);
 
     private static final Pattern KINDS = Pattern.compile("\\w|\\{[\\w\\s,\"]{1,50}}");
     private static final Set<String> IN_KIND_TESTS =
@@ -51,6 +50,8 @@ final class UsageScanner {
     private static final Set<String> BEFORE_COMMANDS = Set.of(";", "begin", "then", "else", "loop");
     private static final Set<String> BEFORE_ALTERED = Set.of("alter", "index", "sequence", "if", "exists");
     private static final Set<String> AFTER_CURSOR = Set.of("for", "is", "with", "without", "(");
+    private static final Set<String> OTHER_DIRECTIONS =
+            Set.of("prior", "first", "last", "absolute", "relative", "backward");
     private static final Set<String> CHANNEL_COMMANDS = Set.of("listen", "unlisten", "notify");
     private static final Set<String> BEFORE_OTHER_ONLY = Set.of("row", "rows", "read", "as");
     private static final Set<String> BEFORE_TEMPORARY = Set.of("create", "replace", "local", "global");
@@ -83,7 +84,6 @@ final class UsageScanner {
     private final Map<Integer, String> settingCalls = new HashMap<>();
 
     private final Conditions conditions = new Conditions();
-    private final ColumnValues columnValues = new ColumnValues();
 
     private int depth;
     private String command = "";
@@ -97,6 +97,7 @@ final class UsageScanner {
 
     private boolean isOnly;
     private boolean isInDefinition;
+    private boolean isInUpsert;
     private boolean isBeforeIndexOrSequence;
     private boolean isAnalyzed;
     private boolean isInString;
@@ -171,7 +172,6 @@ final class UsageScanner {
             }
             if (token != Token.QUOTED_NAME && !previous.equals(".")) {
                 conditions.see(value, previous, depth);
-                columnValues.see(value, previous, depth);
             }
             beforePrevious = previous;
             previous = value;
@@ -234,7 +234,10 @@ final class UsageScanner {
                 expected = null;
             }
             case "," -> expected = tableLists.get(depth) ? Use.READ : null;
-            case ";" -> endTables();
+            case ";" -> {
+                endTables();
+                isInUpsert = false;
+            }
             case "." -> {}
             default -> expected = null;
         }
@@ -313,7 +316,12 @@ final class UsageScanner {
     private void condition(String condition) {
         switch (isCode ? condition : "") {
             case "assert_failure", "P0004", "plpgsql_error", "P0000" -> mark(Feature.CATCH_GUARDS);
-            case "check_violation", "23514", "integrity_constraint_violation", "23000" -> mark(Feature.CATCH_CHECK);
+            case "check_violation", "23514" -> mark(Feature.CATCH_CHECK);
+            case "foreign_key_violation", "23503" -> mark(Feature.CATCH_FOREIGN_KEY);
+            case "unique_violation", "23505", "exclusion_violation", "23P01" -> mark(Feature.CATCH_DUPLICATE);
+            case "integrity_constraint_violation", "23000" ->
+                found.features()
+                        .addAll(Set.of(Feature.CATCH_CHECK, Feature.CATCH_FOREIGN_KEY, Feature.CATCH_DUPLICATE));
             case "insufficient_privilege", "42501" -> mark(Feature.CATCH_DENIAL);
             case "feature_not_supported",
                     "0A000",
@@ -323,6 +331,8 @@ final class UsageScanner {
                     "42P16",
                     "invalid_object_definition",
                     "42P17",
+                    "invalid_column_reference",
+                    "42P10",
                     "syntax_error_or_access_rule_violation",
                     "42000" -> mark(Feature.CATCH_PARTITIONING);
             default -> {}
@@ -333,13 +343,16 @@ final class UsageScanner {
         boolean isCaseResult = next.equals("end") || next.equals("else") || next.equals("when");
         switch (isCode && !isCaseResult ? command : "") {
             case "set", "reset" -> {
-                if (!next.equals("constraints") && !next.equals("transaction")) {
+                if (next.equals("constraints") || next.equals("transaction")) { // The router cannot copy these modes.
+                    setting(Use.SET_LOCAL, SettingName.UNKNOWN);
+                } else {
                     setting(
                             next.equals("local") ? Use.SET_LOCAL : Use.SET,
                             SettingName.inCommand(text, lexer.start(), found.has(Feature.DYNAMIC)));
                 }
             }
             case "open" -> mark(Feature.DEFERRED);
+            case "fetch", "move" -> mark(Feature.BACKWARD_FETCH, OTHER_DIRECTIONS.contains(next));
             case "create", "alter", "drop" -> {
                 mark(SHARED_OBJECTS.contains(next) ? Feature.ROLES : Feature.DEFINITION);
                 isInDefinition = !command.equals("drop") && !TEMPORARY.contains(next);
@@ -361,6 +374,7 @@ final class UsageScanner {
 
     /** Follows the keywords that say where tables stand. Returns false for any other word. */
     private boolean takeClause(String word) {
+        isInUpsert &= !word.equals("returning");
         switch (word) {
             case "from", "join", "using", "table" -> {
                 expected = previous.equals("delete") ? Use.DELETE : Use.READ;
@@ -376,6 +390,7 @@ final class UsageScanner {
             case "update" -> {
                 if (next.equals("set")) { // Of MERGE or ON CONFLICT.
                     refer(Use.UPDATE, lastWritten);
+                    isInUpsert = isCode && previous.equals("do");
                 } else if (!previous.equals("for") && !previous.equals("key")) {
                     expected = Use.UPDATE;
                 }
@@ -422,6 +437,9 @@ final class UsageScanner {
         if (isInDefinition) {
             define(name);
         }
+        if (isInUpsert) {
+            assignInUpsert(name);
+        }
         if (next.equals("(") && expected != Use.INSERT) {
             call(name);
         } else if (expected != null) {
@@ -463,13 +481,14 @@ final class UsageScanner {
             case "deferrable" -> mark(Feature.DEFERRED, previous.equals(";"));
             case "sqlerrm", "stacked" -> hasDiagnostics |= isCode;
             case "omnisql_group_ids" -> mark(Feature.GROUP_OBJECT_NUMBER);
-            case "omnisql_key_trigger" -> mark(Feature.KEY_TRIGGER);
+            case "omnisql_shard_key" -> mark(Feature.KEY_TRIGGER, isAtStart(name) && maySetColumn(next));
             case "omnisql_own_context" -> mark(Feature.OWN_CONTEXT);
             case "overriding" -> mark(Feature.IGNORED_IDENTITY, next.equals("user"));
             case "current_catalog" -> mark(Feature.CATALOG);
             case "omnisql_volatile" -> mark(Feature.VOLATILE);
             case "current_timestamp", "current_time", "localtimestamp", "localtime" -> time();
             case "current_date" -> mark(Feature.DATE);
+            case "clock_timestamp", "statement_timestamp", "timeofday" -> mark(Feature.CLOCK);
             case "tablesample" -> mark(Feature.SAMPLE);
             case "nowait" -> mark(Feature.NO_WAIT);
             case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));
@@ -484,6 +503,23 @@ final class UsageScanner {
         }
     }
 
+    private boolean isAtStart(String word) {
+        return lexer.start() == word.length() + 1;
+    }
+
+    private boolean maySetColumn(String name) {
+        Set<String> assigned = TriggerRow.assignedBy(new String(text, StandardCharsets.ISO_8859_1));
+        return assigned.contains(TriggerRow.ANY_COLUMN) || assigned.contains(name.replace("\"\"", "\""));
+    }
+
+    /** The columns of the values are qualified here. The value from EXCLUDED cannot be another shard key, because it has caused the conflict. */
+    private void assignInUpsert(String name) {
+        Matcher value = FROM_EXCLUDED.matcher(following());
+        if (!previous.equals(".") && !(value.lookingAt() && value.group(1).equalsIgnoreCase(name))) {
+            refer(Use.UPSERT, name);
+        }
+    }
+
     private void define(String name) {
         refer(Use.DEFINE, name);
         if (isBeforeIndexOrSequence && !BEFORE_ALTERED.contains(name)) {
@@ -495,6 +531,9 @@ final class UsageScanner {
     private void relation(Use use, String name) {
         mark(Feature.CATALOG, name.startsWith("pg_"));
         refer(Use.READ, name);
+        if (use == Use.UPDATE && name.equals("pg_settings")) {
+            setting(Use.SET, SettingName.UNKNOWN);
+        }
         if (isOnly) {
             refer(Use.ONLY, name);
         }
@@ -541,11 +580,8 @@ final class UsageScanner {
         boolean isCompared = conditions.isOpen() || operator.equals("<") || (operator.equals(">") && !isNamedArgument);
         if (isCompared) {
             mark(MINUS_HOURS.matcher(following()).lookingAt() ? Feature.PAST_CONDITION : Feature.TIME_CONDITION);
-            mark(Feature.TIME, columnValues.hasReturned());
         } else {
-            boolean isDuration =
-                    previous.equals("-") || MINUS_TIME.matcher(following()).lookingAt();
-            mark(columnValues.isOpen() && !isDuration ? Feature.STORED_TIME : Feature.TIME);
+            mark(Feature.TIME);
             mark(Feature.PAST_TIME, MINUS.matcher(following()).lookingAt());
         }
     }

@@ -1,5 +1,6 @@
 package io.omnisql.router.execution;
 
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
@@ -8,13 +9,18 @@ import io.omnisql.router.transaction.StatementSnapshot;
 import io.omnisql.router.transaction.Subtransaction;
 import io.omnisql.router.wire.Rejected;
 import io.omnisql.router.wire.Sql;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Where and since when the cursors and portals of one client are open. */
 final class Cursors {
     private static final int CURSORS_MAX = 10_000;
+
+    private static final String CURSOR = "SELECT FROM pg_catalog.pg_cursor() WHERE name OPERATOR(pg_catalog.=) $1";
 
     private record Cursor(
             Target holder,
@@ -52,13 +58,28 @@ final class Cursors {
         }
     }
 
-    /** The session that has it. One that a function has opened is in the session of the last statement. */
-    Target holder(String name) {
-        return Optional.ofNullable(open.get(name))
-                .map(Cursor::holder)
-                .filter(target -> !target.backend().isClosed())
-                .or(targets::last)
-                .orElse(targets.control());
+    /** The session that has it. Throws 0A000 if functions have opened a cursor of this name in several. */
+    Target holder(String name) throws IOException {
+        Cursor known = open.get(name);
+        if (known != null && !known.holder.backend().isClosed()) {
+            return known.holder;
+        }
+        List<Target> inTransaction = targets.others().stream()
+                .filter(target -> target.backend().status() == 'T')
+                .toList();
+        List<Target> holders = new ArrayList<>();
+        for (Target target : name.isEmpty() || blocks.status() != 'T' ? List.<Target>of() : inTransaction) {
+            if (inTransaction.size() == 1
+                    || !target.backend().query(CURSOR, Messages.utf8(name)).isEmpty()) {
+                holders.add(target);
+            }
+        }
+        if (holders.size() > 1) {
+            throw Sql.unsupported(
+                    "several groups have a cursor \"" + Messages.utf8(name) + "\"",
+                    "Close the first before a function opens the next, or give them different names.");
+        }
+        return holders.stream().findAny().or(targets::last).orElse(targets.control());
     }
 
     /** Whether further ranges may show what a statement has written since it was opened. */
@@ -81,8 +102,8 @@ final class Cursors {
     }
 
     /** Without SCROLL, PostgreSQL reads backward if the plan can. A plan with foreign tables cannot. */
-    RuntimeException explained(String name, Rejected error) {
-        return !holder(name).isInGroup() && error.error().message().equals("cursor can only scan forward")
+    static RuntimeException explained(Target holder, Rejected error) {
+        return !holder.isInGroup() && error.error().message().equals("cursor can only scan forward")
                 ? Sql.unsupported("across groups, a cursor needs SCROLL to read backward", "Declare it with SCROLL.")
                 : error;
     }

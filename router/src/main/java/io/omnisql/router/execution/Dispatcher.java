@@ -283,9 +283,25 @@ public final class Dispatcher implements AutoCloseable {
             if (!request.portal().isEmpty()) {
                 cursors.opened(request.portal(), target, across.handOverSnapshot(), blocks.changesOf(request));
             }
+        } catch (Rejected e) {
+            checkExplainedExecute(request, e);
+            throw e;
         } finally {
             targets.setWriting(false);
             across.handOverSnapshot().close();
+        }
+    }
+
+    /** Only a plain EXECUTE prepares its statement in the server that runs it. */
+    private void checkExplainedExecute(Request request, Rejected error) {
+        if (request.outline().has(0, "explain")
+                && error.error().sqlState().equals(SqlState.INVALID_SQL_STATEMENT_NAME)) {
+            Tokens all = Tokens.of(request.statement().sql());
+            if (statements.containsKey(Messages.raw(all.name(all.find("execute") + 1)))) {
+                throw Sql.unsupported(
+                        "EXPLAIN EXECUTE needs another server than that of its PREPARE",
+                        "Explain the statement itself.");
+            }
         }
     }
 
@@ -503,7 +519,7 @@ public final class Dispatcher implements AutoCloseable {
             return;
         }
         if (outline.has(0, "close")) {
-            runInHolder(outline.lastName(), holder -> holder.run(request));
+            runIn(cursors.holder(outline.lastName()), outline.lastName(), holder -> holder.run(request));
             cursors.closed(outline.lastName());
             return;
         }
@@ -523,15 +539,15 @@ public final class Dispatcher implements AutoCloseable {
     /** Works on the cursor or the portal with this name. */
     public void continueWith(String name, CursorWork work) throws IOException {
         blocks.begun().ifPresent(open -> open.scans().checkLocks(cursors.snapshot(name)));
+        Target holder = cursors.holder(name);
         try {
-            runInHolder(name, work);
+            runIn(holder, name, work);
         } catch (Rejected e) {
-            throw cursors.explained(name, e);
+            throw Cursors.explained(holder, e);
         }
     }
 
-    private void runInHolder(String name, CursorWork work) throws IOException {
-        Target target = cursors.holder(name);
+    private void runIn(Target target, String name, CursorWork work) throws IOException {
         if (blocks.status() == 'E') {
             throw new SqlFailure(
                     SqlState.IN_FAILED_SQL_TRANSACTION,

@@ -29,7 +29,7 @@ public final class FixedTime {
 
     private static final Pattern NOW = Pattern.compile("(?i)^e?'now'$");
     private static final Pattern CALL =
-            Pattern.compile("(?i)\\b(?:now\\b|transaction_timestamp|current_time|localtime)");
+            Pattern.compile("(?i)'now'|\\b(?:now\"?\\s*+\\(|transaction_timestamp|current_time|localtime)");
 
     /** Runs a request in one session. */
     public interface Execution {
@@ -66,9 +66,7 @@ public final class FixedTime {
         this.request = request;
         this.own = Text.of(request.statement(), hidden);
         this.executed = request.executed() == null ? null : Text.of(request.effective(), hidden);
-        this.keepsText = relationOf(request)
-                .filter(relation -> relation.form() == QueryRelation.Form.MATERIALIZED_VIEW)
-                .isPresent();
+        this.keepsText = own.tokens.count("create", "materialized", "view") > 0;
     }
 
     /** Whether it is DDL, whose calls of the time run only later. */

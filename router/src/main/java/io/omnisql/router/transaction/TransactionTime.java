@@ -1,7 +1,5 @@
 package io.omnisql.router.transaction;
 
-import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Site;
 import io.omnisql.router.code.Clock;
@@ -16,6 +14,7 @@ import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
 import io.omnisql.router.statement.TimeCalls;
+import io.omnisql.router.statement.Tokens;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Errors;
 import io.omnisql.router.wire.Memory;
@@ -33,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,9 @@ public final class TransactionTime {
     /** The time of a session's transaction, for {@link #parse}. */
     static final String NOW = "EXTRACT(epoch FROM pg_catalog.now())";
 
-    private static final String CHECK_VIOLATION = "23514";
+    /** postgres_fdw repeats the error of a group without its fields. */
+    private static final Pattern VIOLATED_CHECK =
+            Pattern.compile("(?s)new row for relation .* violates check constraint \"(.*)\"");
 
     /** A text is copied this often on its way. */
     private static final int COPIES = 4;
@@ -71,6 +74,9 @@ public final class TransactionTime {
 
     /** Those that have run the client's statements. */
     private final Set<Site> used = new HashSet<>();
+
+    /** Whether one of those statements may have got a time that {@code now()} must not exceed. */
+    private boolean hasReadClock;
 
     /** The times of the groups that another server has needed. */
     private final Map<Integer, Instant> ofGroups = new HashMap<>();
@@ -107,7 +113,12 @@ public final class TransactionTime {
         } else {
             execution.run(request);
         }
-        used.add(target.site());
+        noteUse(target.site(), reach);
+    }
+
+    private void noteUse(Site site, Reach reach) {
+        used.add(site);
+        hasReadClock |= reach.has(Feature.CLOCK);
     }
 
     private void runWithTime(Request request, Reach reach, Target target, FixedTime.Execution execution)
@@ -117,28 +128,37 @@ public final class TransactionTime {
                 isAskedBy(reach) && !(target.isInGroup() && server.clock().equals(chosen))
                         ? new FixedTime(request, hiddenFunctions(reach.code(), target.backend()))
                         : null;
-        if (calls == null || calls.count() == 0) {
-            execution.run(request);
-            follow(request, reach, server.clock(), server);
-            return;
-        }
         boolean isTaken =
                 StoredTimes.isTakenInCalls(reach) || (target.isInGroup() && StoredTimes.isTakenInTriggers(reach));
-        Clock clock = chosen == null ? choose(server, isTaken) : chosen;
+        Clock clock = server.clock();
+        try {
+            if (calls == null || calls.count() == 0) {
+                execution.run(request);
+            } else {
+                clock = chosen == null ? choose(server, isTaken) : chosen;
+                runWithCalls(request, reach, calls, clock, server, execution);
+                chosen = clock;
+            }
+        } catch (Rejected e) {
+            boolean mayHaveTwoTimes = !clock.equals(server.clock())
+                    || taken.values().stream().anyMatch(other -> !other.equals(server.clock()))
+                    || (isTaken && !target.isInGroup());
+            throw mayHaveTwoTimes ? explained(e, target, isTaken || taken.containsKey(server.site())) : e;
+        }
+        follow(request, reach, clock, server);
+    }
+
+    private void runWithCalls(
+            Request request, Reach reach, FixedTime calls, Clock clock, Place server, FixedTime.Execution execution)
+            throws IOException {
         if (!clock.equals(server.clock())) {
             calls.checkStrings(reach);
-            try {
-                runFixed(calls, timeOf(clock), execution);
-            } catch (Rejected e) {
-                throw explained(e, target, isTaken || taken.containsKey(server.site()));
-            }
-        } else if (!target.isInGroup() && calls.isUpsert()) {
+            runFixed(calls, timeOf(clock), execution);
+        } else if (server.site() instanceof Site.Router && calls.isUpsert()) {
             runFixed(calls, timeOf(clock), execution);
         } else {
             execution.run(request);
         }
-        chosen = clock;
-        follow(request, reach, clock, server);
     }
 
     private Clock clockOf(Target target) throws IOException {
@@ -150,13 +170,17 @@ public final class TransactionTime {
 
     /** Stored code can only have the time of its server. So the client gets such a time where that keeps the two equal. */
     private Clock choose(Place server, boolean isTakenNow) {
+        boolean isFirst = Set.of(server.site()).containsAll(used);
+        if (!isFirst && hasReadClock) {
+            return new Clock.OfRouter(start);
+        }
         if (isTakenNow || server.clock().equals(taken.get(server.site()))) {
             return server.clock();
         }
         if (!taken.isEmpty()) {
             return taken.firstEntry().getValue();
         }
-        return Set.of(server.site()).containsAll(used) ? server.clock() : new Clock.OfRouter(start);
+        return isFirst ? server.clock() : new Clock.OfRouter(start);
     }
 
     private Instant timeOf(Clock clock) throws IOException {
@@ -196,13 +220,11 @@ public final class TransactionTime {
 
     /** A check such as {@code updated_at >= created_at} can fail only because the row has the times of two servers. */
     private RuntimeException explained(Rejected rejected, Target target, boolean isTaken) {
-        Map<Character, String> fields = BackendMessage.fields(rejected.message());
-        String name = Messages.utf8(fields.getOrDefault('n', ""));
-        if (!CHECK_VIOLATION.equals(fields.get('C'))
-                || name.isEmpty()
-                || transaction.groups().isEmpty()) {
+        Matcher violated = VIOLATED_CHECK.matcher(rejected.error().message());
+        if (!violated.matches() || transaction.groups().isEmpty()) {
             return rejected;
         }
+        String name = violated.group(1);
         int group = target.isInGroup() ? target.group() : transaction.groups().getFirst();
         Row found = shared.groups().ask(group, system -> system.row(CHECKS, name));
         return found.flag(0) || (isTaken && found.flag(1))
@@ -217,25 +239,33 @@ public final class TransactionTime {
             if (stored.concerns(reach)) {
                 follow(request, reach, place.clock(), place);
             }
-            used.add(place.site());
+            noteUse(place.site(), reach);
         }
     }
 
-    /** Notes DDL that all groups have run. */
+    /** Notes DDL that all groups have run. Throws 0A000 if it may have compared the times of two servers. */
     public void followDefinition(Request request) {
-        if (request.outline().has(0, "alter") && request.outline().has(1, "table")) {
-            Reach reach = SchemaCode.NONE.reachOf(request.statement().sql());
-            for (int group : StoredTimes.isTakenInText(reach) ? transaction.groups() : List.<Integer>of()) {
-                stored.followAlter(reach, placeOf(group));
-                noteTaken(placeOf(group));
+        if (!request.outline().has(0, "alter")) {
+            return;
+        }
+        Tokens all = Tokens.of(request.statement().sql());
+        if (all.count("rename") > 0) {
+            stored.forgetNames();
+        } else if (all.has(1, "table") && all.count("add") + all.count("using") > 0) {
+            Reach reach = shared.engine().code().reachOf(request.statement().sql());
+            if (StoredTimes.isTakenInText(reach)) {
+                stored.followAlter(reach, request.statement().text(), all.count("using") > 0, placesOfGroups());
+                placesOfGroups().forEach(this::noteTaken);
             }
         }
     }
 
+    private List<Place> placesOfGroups() {
+        return transaction.groups().stream().map(TransactionTime::placeOf).toList();
+    }
+
     private void follow(Request request, Reach reach, Clock ofText, Place server) {
-        List<Place> groups = server.site() instanceof Site.Group
-                ? List.of(server)
-                : transaction.groups().stream().map(TransactionTime::placeOf).toList();
+        List<Place> groups = server.site() instanceof Site.Group ? List.of(server) : placesOfGroups();
         if (StoredTimes.isTakenInCalls(reach) || (chosen == null && StoredTimes.isTakenInText(reach))) {
             noteTaken(server);
         }

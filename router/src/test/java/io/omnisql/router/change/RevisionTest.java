@@ -17,6 +17,6 @@ class RevisionTest {
 
         assertThat(Revision.CURRENT + " " + HexFormat.of().formatHex(hash, 0, 8))
                 .as("After a change of the scripts, raise Revision.CURRENT, and then record both here")
-                .isEqualTo("18 f15aa75b22ae637f");
+                .isEqualTo("19 b70ff93d9ed06415");
     }
 }

@@ -74,12 +74,10 @@ class UsageScannerTest {
             `BEGIN EXECUTE 'LISTEN ' || name; END`                            | LISTEN DYNAMIC
             SELECT pg_catalog.pg_export_snapshot()                            | SNAPSHOT_EXPORT
             SELECT (SELECT 1 WHERE a), f(at => now())                         | TIME
-            IF a THEN NEW.at := current_timestamp; END IF                     | STORED_TIME
-            INSERT INTO t SELECT a, now() - interval '1 day' FROM s           | STORED_TIME PAST_TIME WRITE
-            UPDATE t SET a = (SELECT 1), b = extract(epoch FROM now())        | STORED_TIME WRITE
+            IF a THEN NEW.at := current_timestamp; END IF                     | TIME
+            INSERT INTO t SELECT a, now() - interval '1 day' FROM s           | TIME PAST_TIME WRITE
             UPDATE t SET a = now() - b                                        | TIME PAST_TIME WRITE
-            UPDATE t SET a = 1 FROM (VALUES (now())) AS v                     | TIME WRITE
-            INSERT INTO t VALUES (1) RETURNING at <= now()                    | TIME TIME_CONDITION WRITE
+            INSERT INTO t VALUES (1) RETURNING at <= now()                    | TIME_CONDITION WRITE
             SELECT a WHERE at < 'now' AND day = current_date                  | TIME_CONDITION DATE
             SELECT a WHERE b IN (SELECT 1) AND at = date_trunc('day', now())  | TIME_CONDITION
             SELECT at <= localtimestamp                                       | TIME_CONDITION

@@ -41,13 +41,14 @@ WITH scope AS (
   -- The bits of tgtype: 1 ROW, 2 BEFORE, 4 INSERT, 8 DELETE, 16 UPDATE, 64 INSTEAD OF. The last kind runs where its view does.
   SELECT concat_ws(' ', CASE WHEN tgtype & 4 > 0 THEN 'INSERT' END, CASE WHEN tgtype & 8 > 0 THEN 'DELETE' END, CASE WHEN tgtype & 16 > 0 THEN 'UPDATE' END),
          tgrelid, CASE WHEN tgtype & 64 > 0 THEN 'EXPRESSION' WHEN tgtype & 2 > 0 OR tginitdeferred THEN 'TRIGGER' ELSE 'AFTER_TRIGGER' END,
-         format('trigger %I of', tgname), concat(CASE WHEN tgdeferrable THEN 'DEFERRABLE;' END, key_trigger, traits, body),
+         format('trigger %I of', tgname), concat(key_trigger, CASE WHEN tgdeferrable THEN 'DEFERRABLE;' END, traits,
+           -- implicit.sql has the other calls of a WHEN. The ids are those of now and transaction_timestamp.
+           CASE WHEN tgqual::text ~ 'SQLVALUEFUNCTION|:funcid (1299|2647) '
+             THEN substring(pg_get_triggerdef(pg_trigger.oid) FROM ' (WHEN \(.*\)) EXECUTE FUNCTION ') || ';' END, body),
          tgtype & 1 > 0 AND omnisql.with_table_variables(proname, body) IS NULL
   FROM pg_trigger JOIN routine ON routine.oid = tgfoid LEFT JOIN LATERAL (
-    -- A trigger cannot set the key if it uses NEW only to return it, and by the names of other columns.
-    SELECT 'omnisql_key_trigger;' FROM omnisql.sharded_table t JOIN pg_attribute ON (attrelid, attnum) = (t.relation, t.key)
+    SELECT format('omnisql_shard_key %I;', attname) FROM omnisql.sharded_table t JOIN pg_attribute ON (attrelid, attnum) = (t.relation, t.key)
     WHERE t.relation = tgrelid AND tgtype & 7 = 7
-      AND (body ~* '(?<!\mreturn\s+)\mnew\M(?!\s*\.)' OR strpos(lower(regexp_replace(body, '[\s"]', '', 'g')), lower('new.' || replace(attname, ' ', ''))) > 0)
   ) AS marks (key_trigger) ON true
   WHERE tgenabled IN ('O', 'A') AND tgtype & (4 | 8 | 16) > 0
     AND (SELECT relnamespace FROM pg_class WHERE oid = tgrelid) IN (TABLE scope)

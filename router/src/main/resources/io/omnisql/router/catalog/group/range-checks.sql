@@ -22,6 +22,10 @@ BEGIN
   -- The other table would have rows outside group 1, and take the place of the sharded one in triggers and errors.
   PERFORM omnisql.unsupported(format('sharded table %s cannot be a partition', relation), 'Copy its rows into a new partition.')
   FROM omnisql.sharded_table JOIN pg_inherits i ON inhrelid = relation WHERE age(i.xmin) <= 0;
+  -- No range would take a row without a key.
+  PERFORM omnisql.unsupported(format('the shard key of table %s must be NOT NULL', relation), 'Let a value such as 0 stand for no key.')
+  FROM omnisql.sharded_table JOIN pg_partitioned_table ON partrelid = relation
+  JOIN pg_attribute a ON (attrelid, attnum) = (relation, key) WHERE NOT attnotnull AND age(a.xmin) <= 0;
   -- System columns have negative numbers.
   PERFORM omnisql.unsupported(format('%s of sharded table %s uses a system column, but each range has its own', object, relation), 'Use a constant.')
   FROM omnisql.sharded_table JOIN (
