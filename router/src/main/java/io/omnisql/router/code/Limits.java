@@ -214,7 +214,7 @@ public final class Limits {
         if (reach.mayWrite()
                 || !changes.canBeCopied()
                 || !changes.names().stream().allMatch(name -> name.contains("."))) {
-            refuse(reach.all(), Feature.LOCAL_SETTING, "SET LOCAL or set_config in this way");
+            refuse(reach.all(), Feature.LOCAL_SETTING, "SET LOCAL, SET CONSTRAINTS or set_config in this way");
             refuse(reach.all(), Feature.SESSION_SETTING, "SET or set_config in this way");
         }
     }

@@ -44,8 +44,10 @@ public final class StoredTimes {
     private record Comparison(
             String title, Place place, Set<String> tables, Operands operands, boolean isInCondition) {}
 
-    /** Those of deferrable triggers, which can run after any later statement, by title and place. */
-    private final Map<List<Object>, Comparison> deferred = new HashMap<>();
+    private record Trigger(String title, Place place) {}
+
+    /** Those of deferrable triggers, which can run after any later statement. */
+    private final Map<Trigger, Comparison> deferred = new HashMap<>();
 
     /** By the raw name of the table. */
     private final Map<String, Set<Stamp>> stamps = new HashMap<>();
@@ -107,12 +109,11 @@ public final class StoredTimes {
      * Notes a statement that has run. Throws 0A000 if it may have compared two times.
      *
      * @param text raw
-     * @param isCode whether it is a DO block
      * @param ofText the time that its own calls have given
      * @param groups where its triggers may have run
      */
-    public void follow(Reach reach, String text, boolean isCode, Clock ofText, Place server, List<Place> groups) {
-        var run = new Run(reach, text, isCode);
+    public void follow(Reach reach, String text, Clock ofText, Place server, List<Place> groups) {
+        var run = new Run(reach, text);
         var own = new Place(server.site, ofText);
         List<Comparison> ofStatement = run.comparisonsOfStatement(own, server);
         ofStatement.forEach(run::check);
@@ -125,7 +126,7 @@ public final class StoredTimes {
                 .filter(StoredTimes::isForRows)
                 .distinct()
                 .forEach(each -> groups.forEach(group -> run.note(each, group, forRows)));
-        boolean seesOwnWrites = isCode || reach.mayWriteInFunctions();
+        boolean seesOwnWrites = run.isCodeBlock || reach.mayWriteInFunctions();
         for (Comparison each : ofStatement) {
             run.check(
                     seesOwnWrites
@@ -141,7 +142,7 @@ public final class StoredTimes {
 
     /** Like {@link #follow}, for an ALTER TABLE that may have filled a column in these groups. {@code readsRows} says that it has USING. */
     public void followAlter(Reach reach, String text, boolean readsRows, List<Place> groups) {
-        var run = new Run(reach, text, false);
+        var run = new Run(reach, text);
         for (Place group : groups) {
             if (readsRows) {
                 run.comparisonsOfStatement(group, group).forEach(run::check);
@@ -193,7 +194,7 @@ public final class StoredTimes {
         private final Reach reach;
         private final SchemaCode code;
         private final String text;
-        private final boolean isCode;
+        private final boolean isCodeBlock;
         private final Definition statement;
 
         /** The functions, views and policies that it uses itself. */
@@ -201,11 +202,11 @@ public final class StoredTimes {
 
         private final Set<String> written;
 
-        Run(Reach reach, String text, boolean isCode) {
+        Run(Reach reach, String text) {
             this.reach = reach;
             this.code = reach.code();
             this.text = text.toLowerCase(Locale.ROOT);
-            this.isCode = isCode;
+            this.isCodeBlock = new TokenWindow(text).has(1, "do");
             this.statement = reach.all().getFirst();
             this.called = withCalls(statement).stream().skip(1).toList();
             this.written = writesOf(reach.all());
@@ -224,7 +225,7 @@ public final class StoredTimes {
             var operands = new Operands();
             for (Definition each : texts) {
                 boolean isOfClient = each.kind() == Kind.STATEMENT;
-                operands.add(isOfClient ? text : each.source(), isOfClient, isDynamic || (isOfClient && isCode));
+                operands.add(isOfClient ? text : each.source(), isOfClient, isDynamic || (isOfClient && isCodeBlock));
             }
             return operands;
         }
@@ -314,7 +315,7 @@ public final class StoredTimes {
                         all.stream().anyMatch(this::hasCondition));
                 comparisons.add(comparison);
                 if (forRows.usage().has(Feature.DEFERRED)) {
-                    deferred.put(List.of(forRows.title(), place), comparison);
+                    deferred.put(new Trigger(forRows.title(), place), comparison);
                 }
             }
         }

@@ -20,7 +20,7 @@ final class TokenWindow {
     private int position = -REACH - 1;
     private int end = Integer.MAX_VALUE;
 
-    /** The text is raw. */
+    /** It begins before the first token of the raw text. */
     TokenWindow(String text) {
         lexer = new Lexer(text.getBytes(StandardCharsets.ISO_8859_1), Dialect.STANDARD);
         Arrays.fill(ring, ";");

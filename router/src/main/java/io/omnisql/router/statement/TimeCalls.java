@@ -31,13 +31,6 @@ public final class TimeCalls {
                     + "|and|or|not|between|a?symmetric|in|i?like|to|escape|zone|case|when|then|else"
                     + "|variadic|default|for|placing|both|leading|trailing|passing|value|ref");
 
-    /**
-     * PostgreSQL names a column after the ELSE branch, and its planner keeps only the constant. CAST lets it stand in FROM too. The form of the
-     * constant means the same with all settings.
-     */
-    private static final String CONSTANT =
-            " CAST(CASE WHEN true THEN CAST(pg_catalog.timestamptz '%1$s' AS pg_catalog.%2$s) ELSE %3$s END AS pg_catalog.%2$s)";
-
     private static final String[] CONSTANT_START = {
         "cast", "(", "case", "when", "true", "then", "cast", "(", "pg_catalog", ".", "timestamptz"
     };
@@ -113,12 +106,17 @@ public final class TimeCalls {
     public List<Rewrite.Change> fixedAt(Instant time) {
         String constant = time.toString().replace("Z", "+00");
         return calls.stream()
-                .map(call -> Rewrite.Change.of(
-                        statement,
-                        call.from,
-                        call.to,
-                        CONSTANT.formatted(constant, call.type, statement.slice(call.from, call.to))))
+                .map(call -> Rewrite.Change.of(statement, call.from, call.to, constantFor(call, constant)))
                 .toList();
+    }
+
+    /**
+     * PostgreSQL names a column after the ELSE branch, and its planner keeps only the constant. CAST lets it stand in FROM too. The form of the
+     * constant means the same with all settings.
+     */
+    private String constantFor(Call call, String time) {
+        return " CAST(CASE WHEN true THEN CAST(pg_catalog.timestamptz '%1$s' AS pg_catalog.%2$s) ELSE %3$s END AS pg_catalog.%2$s)"
+                .formatted(time, call.type, statement.slice(call.from, call.to));
     }
 
     /** The position after the text that {@link #fixedAt} has written for a call; the given one if no such text begins there. */

@@ -1,5 +1,7 @@
 package io.omnisql.router.transaction;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Site;
 import io.omnisql.router.code.Clock;
@@ -124,20 +126,18 @@ public final class TransactionTime {
     private void runWithTime(Request request, Reach reach, Target target, FixedTime.Execution execution)
             throws IOException {
         var server = new Place(target.site(), clockOf(target));
-        FixedTime calls =
-                isAskedBy(reach) && !(target.isInGroup() && server.clock().equals(chosen))
-                        ? new FixedTime(request, hiddenFunctions(reach.code(), target.backend()))
-                        : null;
         boolean isTaken =
                 StoredTimes.isTakenInCalls(reach) || (target.isInGroup() && StoredTimes.isTakenInTriggers(reach));
-        Clock clock = server.clock();
+        FixedTime calls = callsOf(request, reach, target, server);
+        Clock clock = calls == null ? server.clock() : requireNonNullElseGet(chosen, () -> choose(server, isTaken));
         try {
-            if (calls == null || calls.count() == 0) {
-                execution.run(request);
+            if (calls != null && !clock.equals(server.clock())) {
+                calls.checkStrings(reach);
+                runFixed(calls, timeOf(clock), execution);
+            } else if (calls != null && !target.isInGroup() && calls.isUpsert()) {
+                runFixed(calls, timeOf(clock), execution);
             } else {
-                clock = chosen == null ? choose(server, isTaken) : chosen;
-                runWithCalls(request, reach, calls, clock, server, execution);
-                chosen = clock;
+                execution.run(request);
             }
         } catch (Rejected e) {
             boolean mayHaveTwoTimes = !clock.equals(server.clock())
@@ -145,20 +145,17 @@ public final class TransactionTime {
                     || (isTaken && !target.isInGroup());
             throw mayHaveTwoTimes ? explained(e, target, isTaken || taken.containsKey(server.site())) : e;
         }
+        chosen = calls == null ? chosen : clock;
         follow(request, reach, clock, server);
     }
 
-    private void runWithCalls(
-            Request request, Reach reach, FixedTime calls, Clock clock, Place server, FixedTime.Execution execution)
-            throws IOException {
-        if (!clock.equals(server.clock())) {
-            calls.checkStrings(reach);
-            runFixed(calls, timeOf(clock), execution);
-        } else if (server.site() instanceof Site.Router && calls.isUpsert()) {
-            runFixed(calls, timeOf(clock), execution);
-        } else {
-            execution.run(request);
+    /** Null if it has none, or if the group has the transaction's time anyway. */
+    private @Nullable FixedTime callsOf(Request request, Reach reach, Target target, Place server) throws IOException {
+        if (!isAskedBy(reach) || (target.isInGroup() && server.clock().equals(chosen))) {
+            return null;
         }
+        var calls = new FixedTime(request, hiddenFunctions(reach.code(), target.backend()));
+        return calls.count() == 0 ? null : calls;
     }
 
     private Clock clockOf(Target target) throws IOException {
@@ -274,7 +271,7 @@ public final class TransactionTime {
         }
         String text = request.statement().text()
                 + (request.executed() == null ? "" : request.effective().text());
-        stored.follow(reach, text, request.outline().has(0, "do"), ofText, server, groups);
+        stored.follow(reach, text, ofText, server, groups);
     }
 
     private void noteTaken(Place place) {
