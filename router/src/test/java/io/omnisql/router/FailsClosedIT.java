@@ -323,6 +323,19 @@ class FailsClosedIT {
         assertOutcome("BEGIN; " + script, outcome);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", textBlock = """
+            BEGIN; DISCARD TEMP; ROLLBACK                               => 7
+            BEGIN; SAVEPOINT s; DISCARD TEMP; ROLLBACK TO s; COMMIT     => 7
+            BEGIN ISOLATION LEVEL REPEATABLE READ; DISCARD TEMP; COMMIT => 42P01
+            """)
+    void discardOfTemporaryObjectsIsPartOfItsTransaction(String block, String outcome) throws SQLException {
+        assertOutcome(
+                "DO 'BEGIN CREATE TEMP TABLE scrap (n int);INSERT INTO scrap VALUES (7);END'; " + block
+                        + "; SELECT n FROM scrap",
+                outcome);
+    }
+
     @Test
     void relationThatAClientRegistersItselfBlocksNoDefinition() throws SQLException {
         assertOutcome(

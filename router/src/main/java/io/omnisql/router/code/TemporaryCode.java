@@ -61,10 +61,17 @@ public final class TemporaryCode {
                 (_, known) -> known == null ? new Known(group, State.OUTDATED, Set.of(), Set.of()) : known.outdated());
     }
 
-    /** Notes a DISCARD TEMP. */
-    public void mayChangeAnywhere() {
+    /** Notes a DISCARD TEMP. If it can be rolled back, lost objects still count. */
+    public void mayChangeAnywhere(boolean isInBlock) {
         sessions.replaceAll((_, known) -> known.outdated());
-        lost.clear();
+        if (!isInBlock) {
+            lost.clear();
+        }
+    }
+
+    /** The groups that may have temporary objects. */
+    public List<Integer> groups() {
+        return sessions.values().stream().map(Known::group).distinct().sorted().toList();
     }
 
     /** Notes a DISCARD ALL. */

@@ -494,10 +494,24 @@ public final class Dispatcher implements AutoCloseable {
                 statements.values().forEach(Prepared::invalidate);
             }
             if (request.outline().has(1, "temp") || request.outline().has(1, "temporary")) {
-                blocks.temporaryCode().mayChangeAnywhere();
+                beforeDiscardTemp();
             }
             runInOpenSessions(request.statement());
         }
+    }
+
+    /** A rollback must bring the objects back, so their groups join the open block. */
+    private void beforeDiscardTemp() throws IOException {
+        if (blocks.isOpen()) {
+            blocks.temporaryCode().refresh();
+            for (int group : blocks.temporaryCode().groups()) {
+                Map<String, String> wanted =
+                        settings.forGroup(group, shared.catalog().layout());
+                blocks.transaction().takeSnapshot(wanted, false);
+                var _ = blocks.transaction().join(group, wanted);
+            }
+        }
+        blocks.temporaryCode().mayChangeAnywhere(blocks.isOpen());
     }
 
     private void runInOpenSessions(Prepared statement) throws IOException {
