@@ -7,7 +7,11 @@ CREATE TABLE IF NOT EXISTS omnisql.permit (
     views text[] NOT NULL DEFAULT '{}'
 );
 -- An insert has no old row, and a delete no new one. An empty old row stands for any with the key of the new one.
-CREATE TABLE IF NOT EXISTS omnisql.row_change (position bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, relation text NOT NULL, old_row text, new_row text);
+CREATE TABLE IF NOT EXISTS omnisql.row_change (position bigint NOT NULL, relation text NOT NULL, old_row text, new_row text);
+-- Each insert advances the WAL, so its position orders the changes of a transaction. A sequence, as before revision 20, would replace the client's lastval.
+ALTER TABLE omnisql.row_change DROP CONSTRAINT IF EXISTS row_change_pkey, ALTER position DROP IDENTITY IF EXISTS;
+ALTER TABLE omnisql.row_change ALTER position SET DEFAULT pg_catalog.pg_current_wal_insert_lsn() - '0/0';
+CREATE INDEX IF NOT EXISTS row_change_position ON omnisql.row_change (position);
 
 -- Only the superuser can read it, so only a router can prove that it manages a transaction.
 CREATE TABLE IF NOT EXISTS omnisql.permit_key (key uuid NOT NULL);
