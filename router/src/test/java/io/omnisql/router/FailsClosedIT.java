@@ -112,6 +112,7 @@ class FailsClosedIT {
               AS 'BEGIN OPEN c FOR SELECT n FROM item WHERE key = k; RETURN c; END';
             CREATE FUNCTION try_project() RETURNS boolean LANGUAGE plpgsql
               AS 'BEGIN INSERT INTO project VALUES (7); RETURN true; EXCEPTION WHEN OTHERS THEN RETURN false; END';
+            CREATE TABLE rate (key int PRIMARY KEY); CALL omnisql.share_table('rate');
             INSERT INTO item VALUES (1, 1), (150, 2);
             CALL omnisql.shard_table('item', 'key', '{100,200}')""";
 
@@ -483,6 +484,8 @@ class FailsClosedIT {
         INSERT INTO message VALUES (150), (1), (151), (2)                              => 2   => t
         INSERT INTO message VALUES (150), (1); INSERT INTO message VALUES (2), (151)   => 151 => t
         INSERT INTO message VALUES (151); SELECT post(150, 1)                          => 1   => t
+        INSERT INTO message VALUES (1); INSERT INTO rate VALUES (1), (2)               => 1   => t
+        INSERT INTO message VALUES (150); INSERT INTO rate VALUES (1), (2)             => 150 => t
         INSERT INTO message VALUES (1), (150), (250), (2) RETURNING id                 => 2   => t
         INSERT INTO message VALUES (1), (150), (250), (2)                              => 2   => 0A000
         """)
@@ -592,6 +595,20 @@ class FailsClosedIT {
                 ("BEGIN; CREATE FUNCTION attempt() RETURNS text LANGUAGE plpgsql AS $$DECLARE name text;"
                                 + "BEGIN INSERT INTO %s;RETURN 'yes';EXCEPTION WHEN %s THEN %s;END$$; SELECT attempt()")
                         .formatted(insert, condition, handler),
+                outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+        INSERT INTO shift VALUES (2), (151) ON CONFLICT (key) DO NOTHING => 0A000
+        INSERT INTO member VALUES (1, 'a')                               => 23514
+        RAISE                                                            => 23505
+        RAISE duplicate_object                                           => 42710
+        """)
+    void caughtErrorOfAGroupSaysNothingAboutTheNextError(String handler, String outcome) throws SQLException {
+        assertOutcome(
+                "BEGIN; DO $$BEGIN INSERT INTO shift VALUES (150), (1);EXCEPTION WHEN unique_violation THEN %s;END$$"
+                        .formatted(handler),
                 outcome);
     }
 

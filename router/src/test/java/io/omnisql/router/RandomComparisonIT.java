@@ -108,6 +108,8 @@ class RandomComparisonIT {
                 compareSome(both, code, random);
                 both.compareRows(RandomCode.CONTENTS);
             }
+            // A long run reports its failures only at the end.
+            both.differences().forEach(difference -> System.out.println("-Dseed=" + seed + difference));
             assertThat(both.differences())
                     .as("-Dseed=%d, with this schema:%n%s%n", seed, schema)
                     .isEmpty();

@@ -3,6 +3,7 @@ package io.omnisql.router.across;
 import static java.util.Objects.requireNonNull;
 
 import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
@@ -58,6 +59,9 @@ public final class Across implements AutoCloseable {
     private static final String FIND_CURSOR = "SELECT FROM pg_catalog.pg_cursors WHERE name = $1";
     private static final String SERVER_FUNCTIONS =
             "SELECT name FROM omnisql.server_function WHERE name = ANY ($1::pg_catalog.name[])";
+
+    /** The routine of an error that PL/pgSQL code has chosen itself. */
+    private static final String RAISE = "exec_stmt_raise";
 
     /** The error of {@code omnisql.check_not_rewritten}. */
     static final String REWRITTEN = "a table was rewritten during the statement";
@@ -460,11 +464,13 @@ public final class Across implements AutoCloseable {
     /** A group has analysed the statement already. So if the router's PostgreSQL finds fault with it, it cannot work across groups. */
     private RuntimeException explained(Rejected rejected, Reach reach) {
         SqlError error = rejected.error();
-        if (relay.hasFailed() && error.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE) && reach.mayActAsOwner()) {
+        boolean isRelayed = relay.hasRaised(rejected);
+        if (isRelayed && error.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE) && reach.mayActAsOwner()) {
             return Relay.lacksPrivilege(error);
         }
         Limits.checkViolation(reach, error);
-        boolean isOwn = !relay.hasFailed()
+        boolean isOwn = !isRelayed
+                && !RAISE.equals(BackendMessage.field(rejected.message(), 'R'))
                 && (error.sqlState().matches("42...|0A000")
                         || error.message().matches("foreign table .* does not allow .*"));
         if (!isOwn || error.message().matches("permission denied for (table|view|schema) .*")) {

@@ -87,7 +87,6 @@ final class Relay {
     private volatile @Nullable Rewrite rewrite;
     private volatile @Nullable Backend busy;
     private volatile boolean isInOwnSavepoint;
-    private volatile boolean hasFailed;
     private volatile boolean hasOldMap;
     private volatile @Nullable Buffer ownError;
     private volatile Map<Character, String> groupError = Map.of();
@@ -100,7 +99,6 @@ final class Relay {
     /** Runs something in the router's PostgreSQL, and meanwhile accepts its statements. */
     void during(Activity current, Work work) throws IOException {
         rewrite = null;
-        hasFailed = false;
         hasOldMap = false;
         ownError = null;
         groupError = Map.of();
@@ -169,12 +167,16 @@ final class Relay {
         transactionNumber = transactionsOfSessions.getOrDefault(engine, 0L);
     }
 
-    /** Whether the last activity got an error of a group. */
-    boolean hasFailed() {
-        return hasFailed;
+    /** Whether the error that has ended the last activity came from here. Its code may have caught earlier ones. */
+    boolean hasRaised(Rejected error) {
+        return ownError != null || isOfGroup(error);
     }
 
-    /** Whether that was an error which one PostgreSQL would not have raised. */
+    private boolean isOfGroup(Rejected error) {
+        return Objects.equals(BackendMessage.fields(error.message()).get('M'), groupError.get('M'));
+    }
+
+    /** Whether the last activity got an error which one PostgreSQL would not have raised. */
     boolean hasOwnError() {
         return ownError != null;
     }
@@ -186,10 +188,10 @@ final class Relay {
 
     /** postgres_fdw repeats the error of a group without the fields that name its schema, table, column, type and constraint. */
     Rejected withFieldsOfGroup(Rejected repeated) {
-        Map<Character, String> fields = BackendMessage.fields(repeated.message());
-        if (!Objects.equals(fields.get('M'), groupError.get('M'))) {
+        if (!isOfGroup(repeated)) {
             return repeated;
         }
+        Map<Character, String> fields = BackendMessage.fields(repeated.message());
         groupError.forEach((code, text) -> {
             if ("stcdn".indexOf(code) >= 0) {
                 fields.put(code, text);
@@ -477,7 +479,6 @@ final class Relay {
     Buffer noted(Buffer error, int group) {
         Refusal refusal = Refusal.in(error);
         Map<Character, String> fields = BackendMessage.fields(error);
-        hasFailed = true;
         groupError = fields;
         hasOldMap |= (refusal != null && refusal.owner() == group)
                 || ("42P01".equals(fields.get('C'))
@@ -510,7 +511,6 @@ final class Relay {
     }
 
     private char fail(Channel fdw, Exception cause) throws IOException {
-        hasFailed = true;
         fdw.write(
                 own(BackendMessage.error(cause instanceof SqlFailure failure ? failure.error() : Errors.lost(cause))));
         return 'T';
