@@ -122,7 +122,7 @@ final class BarrierHolder {
             rethrowUnlessLockTimeout(e);
             isStalled = true;
         }
-        sessions.values().forEach(Backend::rollBack);
+        Backend.rollBackAll(sessions.values());
         checkMembers(Backend.executeAll(sessions.values(), "BEGIN; " + MEMBERS.formatted(MARK)), members);
     }
 
@@ -209,7 +209,7 @@ final class BarrierHolder {
 
     /** Frees the locks, and withdraws the requests for them. */
     void release() {
-        sessions.values().forEach(Backend::rollBack);
+        Backend.rollBackAll(sessions.values());
         for (Backend waiter : waiters) {
             waiter.cancel(); // PostgreSQL does not notice a closed connection while it waits.
             waiter.close();

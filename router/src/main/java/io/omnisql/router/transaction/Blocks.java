@@ -190,7 +190,10 @@ public final class Blocks {
         Transaction own = begin(usual -> modeOf(query, usual));
         try {
             work.run(own);
-            commit(own);
+            if (query == null
+                    || !query.isPlainRead()) { // For a COMMIT, a node must find out whether the block has written.
+                commit(own);
+            }
         } finally {
             hadOwnTimeout = own.hasOwnTimeout();
             own.rollBack();

@@ -139,9 +139,7 @@ public final class Transaction {
         @Override
         public void take() throws IOException {
             isTaken = true;
-            Backend.executeAll(
-                    parts.values().stream().map(part -> part.target.backend()).toList(),
-                    CommitBarrier.CURRENT + "SELECT");
+            Backend.executeAll(sessions(), CommitBarrier.CURRENT + "SELECT");
         }
     }
 
@@ -357,6 +355,10 @@ public final class Transaction {
         hasOwnTimeout =
                 usedGroups > 1 && settings.getOrDefault("lock_timeout", "0").equals("0");
         return hasOwnTimeout ? SessionParameters.with(settings, "lock_timeout", OWN_LOCK_TIMEOUT) : settings;
+    }
+
+    private List<Backend> sessions() {
+        return parts.values().stream().map(part -> part.target.backend()).toList();
     }
 
     private List<Backend> usedSessions() {
@@ -665,7 +667,7 @@ public final class Transaction {
     }
 
     private void endParts() {
-        parts.values().forEach(part -> part.target.backend().rollBack());
+        Backend.rollBackAll(sessions());
         parts.clear();
     }
 

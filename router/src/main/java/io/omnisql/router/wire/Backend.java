@@ -226,9 +226,22 @@ public final class Backend implements ServerConnection, Closeable {
 
     /** Ends the transaction, if there is one. A session that does not answer is closed, which has the same effect. */
     public void rollBack() {
+        rollBackAll(List.of(this));
+    }
+
+    /** Like {@link #rollBack}, in several sessions at once. */
+    public static void rollBackAll(Collection<Backend> sessions) {
+        List<Backend> open = sessions.stream()
+                .filter(session -> !session.isClosed && session.status() != 'I')
+                .toList();
+        open.forEach(session -> session.runOrClose(() -> session.begin("ROLLBACK")));
+        open.forEach(session -> session.runOrClose(session::finish));
+    }
+
+    private void runOrClose(Work work) {
         try {
-            if (!isClosed && status() != 'I') {
-                execute("ROLLBACK");
+            if (!isClosed) {
+                work.run();
             }
         } catch (IOException | SqlFailure e) {
             close();
