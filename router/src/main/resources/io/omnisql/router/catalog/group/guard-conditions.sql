@@ -1,10 +1,20 @@
 -- When the guards of guards.sql refuse a statement, and what they tell the router.
 
 -- The answer to a statement that needs rows of this other group, for Refusal.
-CREATE OR REPLACE FUNCTION omnisql.refuse(owner int) RETURNS boolean LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+-- It precedes every statement across groups and must be cheap. So it is not logged, and usually calls no further function in PL/pgSQL.
+CREATE OR REPLACE FUNCTION omnisql.refuse(owner int) RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET log_min_messages = fatal AS $$
+DECLARE
+  message CONSTANT text := format('the statement needs rows of group %s', owner);
+  hint CONSTANT text := 'Connect to a router.';
+  version CONSTANT text := (SELECT identity.version FROM omnisql.identity);
+  stack text;
 BEGIN
-  RETURN omnisql.raise_refusal(format('the statement needs rows of group %s', owner), 'Connect to a router.', 'omnisql_shard',
-                               (SELECT version FROM omnisql.identity)::text, owner::text);
+  GET DIAGNOSTICS stack = PG_CONTEXT;
+  IF omnisql.may_catch(stack) THEN
+    RETURN omnisql.raise_refusal(message, hint, 'omnisql_shard', version, owner::text);
+  END IF;
+  RAISE assert_failure USING MESSAGE = message, HINT = hint, SCHEMA = 'omnisql_shard', TABLE = version, COLUMN = owner;
 END $$;
 
 -- The guard of a table whose rows another group has. A session with a shard key passes it, as long as its range is here. So does a statement
