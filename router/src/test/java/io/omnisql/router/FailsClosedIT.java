@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What depends on the server or the range gives the answer of one PostgreSQL, or 0A000. Keys from 100 to 199 are in group 2, and the two other
@@ -156,24 +157,9 @@ class FailsClosedIT {
         return router.connect(Map.of("options", "-c lock_timeout=2min"));
     }
 
-    /** The outcome of the last statement is its rows, the number of rows that it has written, or its SQLSTATE. */
     private static void assertOutcome(String script, String outcome) throws SQLException {
-        List<String> statements = List.of(script.split("; ", -1));
-        try (Connection client = connect();
-                Statement last = client.createStatement()) {
-            for (String sql : statements.subList(0, statements.size() - 1)) {
-                TestCluster.execute(client, sql);
-            }
-            try {
-                assertThat(
-                                statements.getLast().matches("(SELECT|EXECUTE|FETCH) .*|.* RETURNING .*")
-                                        ? String.join(" ", TestCluster.query(client, statements.getLast()))
-                                        : Integer.toString(last.executeUpdate(statements.getLast())))
-                        .as(script)
-                        .isEqualTo(outcome);
-            } catch (SQLException e) {
-                assertThat(e.getSQLState()).as("%s: %s", script, e.getMessage()).isEqualTo(outcome);
-            }
+        try (Connection client = connect()) {
+            Outcomes.check(client, script, outcome);
         }
     }
 
@@ -596,6 +582,34 @@ class FailsClosedIT {
                                 + "BEGIN INSERT INTO %s;RETURN 'yes';EXCEPTION WHEN %s THEN %s;END$$; SELECT attempt()")
                         .formatted(insert, condition, handler),
                 outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+        UPDATE message SET "big Id" = DEFAULT                 => 0A000
+        UPDATE message SET "big Id" = DEFAULT WHERE key = 150 => 1
+        UPDATE message SET "big Id" = 7                       => 428C9
+        """)
+    void errorInAStatementOfTheRouterIsARefusal(String statement, String outcome) throws SQLException {
+        assertOutcome("BEGIN; INSERT INTO message VALUES (1), (150); " + statement, outcome);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"undefined_object", "SQLSTATE '42704'", "no_data_found OR undefined_object"})
+    void handlerHidesNoErrorOfTheRoutersOwnServer(String condition) throws SQLException {
+        String upsert = "INSERT INTO shift VALUES (2), (151) ON CONFLICT ON CONSTRAINT shift_pkey DO NOTHING";
+        assertOutcome("BEGIN; DO $$BEGIN %s;EXCEPTION WHEN %s THEN END$$".formatted(upsert, condition), "0A000");
+    }
+
+    @Test
+    void viewMayLockOrWriteRows() throws SQLException {
+        router.execute("""
+                CREATE VIEW locked AS SELECT key FROM shift FOR UPDATE; CREATE TABLE view_log (key int);
+                CREATE FUNCTION log_view(int) RETURNS int LANGUAGE sql AS 'INSERT INTO view_log VALUES ($1) RETURNING key';
+                CREATE VIEW logged AS SELECT log_view(key) AS key FROM shift""");
+
+        assertOutcome("SELECT key FROM locked ORDER BY 1", "1 150");
+        assertOutcome("SELECT key FROM logged; SELECT key FROM view_log ORDER BY 1", "1 150");
     }
 
     @ParameterizedTest

@@ -105,27 +105,10 @@ class TransactionTimeIT {
         return client;
     }
 
-    /** The outcome of the last statement is its rows, the number of rows that it has written, or its SQLSTATE. */
     private static void assertOutcome(String script, String outcome) throws SQLException {
-        List<String> statements = List.of(script.split("; ", -1));
         for (String queryMode : List.of("simple", "extended")) {
-            try (Connection client = begin(queryMode);
-                    Statement last = client.createStatement()) {
-                for (String sql : statements.subList(0, statements.size() - 1)) {
-                    TestCluster.execute(client, sql);
-                }
-                try {
-                    assertThat(
-                                    statements.getLast().matches("(SELECT|WITH|EXECUTE|FETCH) .*|.* RETURNING .*")
-                                            ? String.join(" ", TestCluster.query(client, statements.getLast()))
-                                            : Integer.toString(last.executeUpdate(statements.getLast())))
-                            .as("%s: %s", queryMode, script)
-                            .isEqualTo(outcome);
-                } catch (SQLException e) {
-                    assertThat(e.getSQLState())
-                            .as("%s: %s: %s", queryMode, script, e.getMessage())
-                            .isEqualTo(outcome);
-                }
+            try (Connection client = begin(queryMode)) {
+                Outcomes.check(client, script, outcome);
             }
         }
     }

@@ -157,7 +157,7 @@ public final class Across implements AutoCloseable {
                     ? change().get().copy()
                     : shared.engine().copyFor(layout);
             try {
-                blocks.atomically(request.outline(), transaction -> runIn(transaction, request, copy));
+                blocks.atomically(request, transaction -> runIn(transaction, request, copy));
                 return targets.engine().orElseThrow();
             } catch (Rejected e) {
                 if (exhausted.add(e.error(), shared.catalog().layout().version())
@@ -201,7 +201,7 @@ public final class Across implements AutoCloseable {
             return false;
         }
         Buffer complete = Buffer.buffer();
-        blocks.atomically(request.outline(), transaction -> {
+        blocks.atomically(request, transaction -> {
             if (transaction.isSerializable()) {
                 return;
             }
@@ -322,7 +322,7 @@ public final class Across implements AutoCloseable {
         if (staysOpen(request)) {
             hasCursor = true;
         }
-        if (!request.outline().isPlainRead() && !request.outline().isPlainWrite()) {
+        if (!blocks.onlyReads(request) && !request.outline().isPlainWrite()) {
             checkUnchanged(engine.backend());
         }
         if (HeldCursors.isDeclaredBy(request.outline()) && !blocks.isOpen()) {
@@ -476,11 +476,7 @@ public final class Across implements AutoCloseable {
         if (!isOwn || error.message().matches("permission denied for (table|view|schema) .*")) {
             return relay.withFieldsOfGroup(rejected);
         }
-        return new SqlFailure(new SqlError(
-                SqlState.FEATURE_NOT_SUPPORTED,
-                "this statement is not supported across groups",
-                error.message(),
-                "Send one statement for each shard key."));
+        return Relay.unsupported(error);
     }
 
     /** Cancels what a group does for the running statement. Any thread may call it. */

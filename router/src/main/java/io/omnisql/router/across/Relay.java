@@ -493,7 +493,24 @@ final class Relay {
             ownError = BackendMessage.error(
                     lacksPrivilege(BackendMessage.toError(error)).error());
         }
-        return hasOldMap || Refusal.isOfGuard(error) ? own(error) : error;
+        if (hasOldMap || Refusal.isOfGuard(error)) {
+            return own(error);
+        }
+        // A group has analysed the client's statement already. So outside a trigger, it can only find fault with that
+        // of postgres_fdw.
+        SqlError cause = BackendMessage.toError(error);
+        return cause.sqlState().matches("42(?!501)...") && !fields.containsKey('W')
+                ? own(BackendMessage.error(unsupported(cause).error()))
+                : error;
+    }
+
+    /** The refusal of a statement that has failed only because it runs across groups. */
+    static SqlFailure unsupported(SqlError cause) {
+        return new SqlFailure(new SqlError(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "this statement is not supported across groups",
+                cause.message(),
+                "Send one statement for each shard key."));
     }
 
     /** The groups check the client's role, where one PostgreSQL may check the owner of a view or a function, or need no privilege. */

@@ -92,12 +92,18 @@ public enum Feature {
     OWN_CONTEXT,
     /** A VOLATILE function, which sees the writes of the statement that calls it. */
     VOLATILE,
+    /** A trigger FOR EACH STATEMENT. */
+    STATEMENT_TRIGGER,
+    /** Any EXCEPTION clause. */
+    HANDLER,
     /** WHEN OTHERS. */
     CATCH_ALL,
     /** A handler that names an error which DDL can get only because its table is partitioned. */
     CATCH_PARTITIONING,
     /** A handler that names the error for a missing privilege. */
     CATCH_DENIAL,
+    /** A handler that names any other error about objects. Those of the router's PostgreSQL differ from the client's. */
+    CATCH_OBJECTS,
     /** A handler that names the error of a check, or its class. A row without a shard key gets that error too. */
     CATCH_CHECK,
     /** A handler that names the error of a foreign key, or its class. */
@@ -127,7 +133,10 @@ public enum Feature {
     /** Whether it matters only together with a table or another feature. */
     boolean isHarmlessAlone() {
         return switch (this) {
-            case CATCH_ALL,
+            case HANDLER,
+                    STATEMENT_TRIGGER,
+                    CATCH_ALL,
+                    CATCH_OBJECTS,
                     CATCH_PARTITIONING,
                     CATCH_DENIAL,
                     CATCH_CHECK,

@@ -13,7 +13,7 @@ public final class Reach {
             EnumSet.of(Feature.SHARDED_DEFAULT, Feature.NEXT_VALUE, Feature.SET_VALUE, Feature.DYNAMIC);
 
     private static final Set<Feature> BROAD_HANDLERS =
-            EnumSet.of(Feature.CATCH_ALL, Feature.CATCH_PARTITIONING, Feature.CATCH_DENIAL);
+            EnumSet.of(Feature.CATCH_ALL, Feature.CATCH_PARTITIONING, Feature.CATCH_DENIAL, Feature.CATCH_OBJECTS);
 
     private final SchemaCode code;
     private final List<Definition> all;

@@ -314,28 +314,8 @@ final class UsageScanner {
 
     /** The name or the code of an error, or of its class, in an EXCEPTION clause. */
     private void condition(String condition) {
-        switch (isCode ? condition : "") {
-            case "assert_failure", "P0004", "plpgsql_error", "P0000" -> mark(Feature.CATCH_GUARDS);
-            case "check_violation", "23514" -> mark(Feature.CATCH_CHECK);
-            case "foreign_key_violation", "23503" -> mark(Feature.CATCH_FOREIGN_KEY);
-            case "unique_violation", "23505", "exclusion_violation", "23P01" -> mark(Feature.CATCH_DUPLICATE);
-            case "integrity_constraint_violation", "23000" ->
-                found.features()
-                        .addAll(Set.of(Feature.CATCH_CHECK, Feature.CATCH_FOREIGN_KEY, Feature.CATCH_DUPLICATE));
-            case "insufficient_privilege", "42501" -> mark(Feature.CATCH_DENIAL);
-            case "feature_not_supported",
-                    "0A000",
-                    "wrong_object_type",
-                    "42809",
-                    "invalid_table_definition",
-                    "42P16",
-                    "invalid_object_definition",
-                    "42P17",
-                    "invalid_column_reference",
-                    "42P10",
-                    "syntax_error_or_access_rule_violation",
-                    "42000" -> mark(Feature.CATCH_PARTITIONING);
-            default -> {}
+        if (isCode) {
+            found.features().addAll(CaughtConditions.featuresOf(condition));
         }
     }
 
@@ -486,6 +466,8 @@ final class UsageScanner {
             case "overriding" -> mark(Feature.IGNORED_IDENTITY, next.equals("user"));
             case "current_catalog" -> mark(Feature.CATALOG);
             case "omnisql_volatile" -> mark(Feature.VOLATILE);
+            case "omnisql_for_statement" -> mark(Feature.STATEMENT_TRIGGER);
+            case "exception" -> mark(Feature.HANDLER, isCode && next.equals("when"));
             case "current_timestamp", "current_time", "localtimestamp", "localtime" -> time();
             case "current_date" -> mark(Feature.DATE);
             case "clock_timestamp", "statement_timestamp", "timeofday" -> mark(Feature.CLOCK);

@@ -4,6 +4,7 @@ import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.code.TemporaryCode;
@@ -182,16 +183,17 @@ public final class Blocks {
     }
 
     /** Runs in the open block, or else in a transaction of its own. Without {@code query} it is a statement for all groups. */
-    public void atomically(@Nullable Outline query, Statements work) throws IOException {
+    public void atomically(@Nullable Request query, Statements work) throws IOException {
         if (isOpen()) {
             work.run(transaction());
             return;
         }
-        Transaction own = begin(usual -> modeOf(query, usual));
+        boolean isPlainRead =
+                query != null && onlyReads(query) && !reachOf(query).has(Feature.ROW_LOCK);
+        Transaction own = begin(usual -> modeOf(query, isPlainRead, usual));
         try {
             work.run(own);
-            if (query == null
-                    || !query.isPlainRead()) { // For a COMMIT, a node must find out whether the block has written.
+            if (!isPlainRead) { // For a COMMIT, a node must find out whether the block has written.
                 commit(own);
             }
         } finally {
@@ -201,15 +203,13 @@ public final class Blocks {
     }
 
     /** A query has one snapshot in each group. A statement for all groups sees what was committed while it waited for its locks. */
-    private static Transaction.Mode modeOf(@Nullable Outline query, Transaction.Mode usual) {
+    private static Transaction.Mode modeOf(@Nullable Request query, boolean isPlainRead, Transaction.Mode usual) {
         if (query == null) {
             return new Transaction.Mode("read committed", usual.isReadOnly(), false);
         }
-        boolean isStrengthened = query.traits().kind() == Kind.READ && !usual.isSerializable();
+        boolean isStrengthened = query.outline().traits().kind() == Kind.READ && !usual.isSerializable();
         return new Transaction.Mode(
-                isStrengthened ? "repeatable read" : usual.isolation(),
-                usual.isReadOnly() || query.isPlainRead(),
-                false);
+                isStrengthened ? "repeatable read" : usual.isolation(), usual.isReadOnly() || isPlainRead, false);
     }
 
     /** Makes the next statements, up to {@link #sync}, one transaction. */

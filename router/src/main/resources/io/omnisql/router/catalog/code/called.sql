@@ -42,6 +42,7 @@ WITH scope AS (
   SELECT concat_ws(' ', CASE WHEN tgtype & 4 > 0 THEN 'INSERT' END, CASE WHEN tgtype & 8 > 0 THEN 'DELETE' END, CASE WHEN tgtype & 16 > 0 THEN 'UPDATE' END),
          tgrelid, CASE WHEN tgtype & 64 > 0 THEN 'EXPRESSION' WHEN tgtype & 2 > 0 OR tginitdeferred THEN 'TRIGGER' ELSE 'AFTER_TRIGGER' END,
          format('trigger %I of', tgname), concat(key_trigger, CASE WHEN tgdeferrable THEN 'DEFERRABLE;' END, traits,
+           CASE WHEN tgtype & 1 = 0 THEN 'omnisql_for_statement;' END,
            -- implicit.sql has the other calls of a WHEN. The ids are those of now and transaction_timestamp.
            CASE WHEN tgqual::text ~ 'SQLVALUEFUNCTION|:funcid (1299|2647) '
              THEN substring(pg_get_triggerdef(pg_trigger.oid) FROM ' (WHEN \(.*\)) EXECUTE FUNCTION ') || ';' END, body),
