@@ -235,6 +235,15 @@ public final class SchemaCode {
         return mayWrite(reached, tables.reference());
     }
 
+    /** The actions of the foreign keys from sharded tables that these texts may cause by writing to reference tables. */
+    List<Definition> cascadesFromReferenceTables(List<Definition> reached) {
+        return writes(reached).stream()
+                .filter(write -> isReferenceTable(write.name()))
+                .flatMap(write -> definitions.getOrDefault(write, List.of()).stream())
+                .filter(action -> action.kind() == Kind.FOREIGN_KEY && writesShardedTable(action.usage()))
+                .toList();
+    }
+
     /** Whether these texts may write to a sharded table, also through views. */
     boolean mayWriteShardedTable(List<Definition> reached) {
         return mayWrite(reached, tables.sharded());

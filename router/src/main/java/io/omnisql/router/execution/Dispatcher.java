@@ -81,7 +81,7 @@ public final class Dispatcher implements AutoCloseable {
         this.direct = new Direct(shared, targets, settings, blocks, client, across);
         this.everywhere = new Everywhere(shared, targets, settings, blocks, client);
         this.setValue = new SetValue(shared, targets, blocks, client, direct, everywhere);
-        this.referenceWrites = new ReferenceWrites(shared, settings, blocks, client);
+        this.referenceWrites = new ReferenceWrites(shared, targets, settings, blocks, client);
         this.createAs = new CreateAs(this, settings, client, direct, everywhere, referenceWrites);
         this.setCommands = new SetCommands(shared, targets, settings, blocks, client);
         this.dump = new Dump(shared, targets, settings, blocks, client);

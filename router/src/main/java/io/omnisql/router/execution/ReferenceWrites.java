@@ -6,19 +6,22 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.router.catalog.Layout;
+import io.omnisql.router.code.Reach;
+import io.omnisql.router.code.ReferenceCascades;
 import io.omnisql.router.commit.Participant;
 import io.omnisql.router.reference.Permit;
 import io.omnisql.router.state.Request;
 import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
+import io.omnisql.router.state.Targets;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.transaction.Blocks;
+import io.omnisql.router.transaction.Transaction;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Errors;
 import io.omnisql.router.wire.Rejected;
-import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -26,20 +29,30 @@ import java.util.Map;
 /** Runs a statement that may write to reference tables with a {@link Permit} in group 1, and then repeats its changes in the copies. */
 final class ReferenceWrites {
     private final Shared shared;
+    private final Targets targets;
     private final SessionParameters settings;
     private final Blocks blocks;
     private final Channel client;
 
-    ReferenceWrites(Shared shared, SessionParameters settings, Blocks blocks, Channel client) {
+    ReferenceWrites(Shared shared, Targets targets, SessionParameters settings, Blocks blocks, Channel client) {
         this.shared = shared;
+        this.targets = targets;
         this.settings = settings;
         this.blocks = blocks;
         this.client = client;
     }
 
     Target run(Request request, Target.Execution execution) throws IOException {
+        Target target = runAndRepeat(request, execution);
+        if (blocks.reachOf(request).mayLockReferenceRows()) {
+            blocks.begun().ifPresent(Transaction::noteLockOfReferenceRows);
+        }
+        return target;
+    }
+
+    private Target runAndRepeat(Request request, Target.Execution execution) throws IOException {
         if (needsPermit(request)) {
-            return runWithPermit(execution);
+            return runWithPermit(blocks.reachOf(request), execution);
         }
         long start = client.position();
         try {
@@ -59,7 +72,7 @@ final class ReferenceWrites {
                         "a table was shared during the transaction",
                         "Repeat the transaction."));
             }
-            return runWithPermit(execution);
+            return runWithPermit(blocks.reachOf(request), execution);
         }
     }
 
@@ -75,7 +88,7 @@ final class ReferenceWrites {
         return tenant == null || tenant.range().group() == Layout.FIRST_GROUP;
     }
 
-    private Target runWithPermit(Target.Execution execution) throws IOException {
+    private Target runWithPermit(Reach reach, Target.Execution execution) throws IOException {
         blocks.beginImplicit();
         Backend first = join(Layout.FIRST_GROUP);
         if (first.row("SELECT pg_catalog.current_setting('transaction_read_only')::boolean")
@@ -87,7 +100,7 @@ final class ReferenceWrites {
         Target target = execution.run();
         try {
             if (original.endWrites()) {
-                repeatInCopies(original);
+                repeatInCopies(original, reach);
             }
             original.end();
             return target;
@@ -98,13 +111,22 @@ final class ReferenceWrites {
     }
 
     /** The router's own map may lack a new group. No further one is added while the transaction has its locks. */
-    private void repeatInCopies(Permit original) throws IOException {
-        for (int group : shared.groups().ask(Layout.FIRST_GROUP, Layout::read).groups()) {
+    private void repeatInCopies(Permit original, Reach reach) throws IOException {
+        Layout layout = shared.groups().ask(Layout.FIRST_GROUP, Layout::read);
+        var cascades = new ReferenceCascades(reach);
+        var repetition = new Repetition(
+                original,
+                cascades,
+                reach.mayLockReferenceRows() || blocks.transaction().hasLockedReferenceRows());
+        if (cascades.mayDraw()) {
+            targets.lastValues().drawsAnywhere(layout);
+        }
+        for (int group : layout.groups()) {
             if (group != Layout.FIRST_GROUP) {
                 Backend session = join(group);
                 Permit copy = Permit.toCopy(shared.groups(), new Participant(group, session));
                 original.sendChanges(copy);
-                apply(session);
+                repetition.applyIn(session);
                 copy.end();
             }
         }
@@ -112,18 +134,6 @@ final class ReferenceWrites {
 
     private Backend join(int group) throws IOException {
         return blocks.transaction().join(group, settings.forServers()).backend();
-    }
-
-    /** The client gets a violation with all its fields, such as the name of the constraint. */
-    private static void apply(Backend session) throws IOException {
-        Buffer error = null;
-        session.begin(Permit.APPLY);
-        for (char type = session.next(); type != 'Z'; type = session.next()) {
-            error = type == 'E' ? session.error() : error;
-        }
-        if (error != null) {
-            throw new Rejected(error);
-        }
     }
 
     /** Tells the client about new reference tables, which it may not have asked for. */

@@ -55,6 +55,20 @@ public final class Permit {
         return set("COPY");
     }
 
+    /**
+     * A summary of those changes.
+     *
+     * @param areDeletesOfOneTable if so, a foreign key that one of them violates stays violated
+     */
+    public record Changes(long count, boolean areDeletesOfOneTable) {}
+
+    /** Only after {@link #endWrites}. */
+    public Changes changes() throws IOException {
+        Row row = session.row("""
+                SELECT pg_catalog.count(*), pg_catalog.count(DISTINCT relation), pg_catalog.count(new_row) FROM omnisql.own_change""");
+        return new Changes(row.number(0), row.number(1) == 1 && row.number(2) == 0);
+    }
+
     /** Passes those changes to another group, in bounded memory. */
     public void sendChanges(Permit copy) throws IOException {
         RowCopy.run(

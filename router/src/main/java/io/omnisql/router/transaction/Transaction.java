@@ -157,6 +157,7 @@ public final class Transaction {
     private boolean mayHaveWritten;
     private boolean mayHaveLostNotifications;
     private boolean hasOwnTimeout;
+    private boolean hasLockedReferenceRows;
 
     Transaction(Shared shared, Targets targets, Mode mode, Instant start) {
         this.shared = shared;
@@ -522,6 +523,16 @@ public final class Transaction {
                     "Identify it by a value of your own, such as a UUID in a custom setting.");
         }
         groupOfId = OptionalInt.of(group);
+    }
+
+    /** A statement may have locked rows of a reference table, which it does only in group 1. */
+    public void noteLockOfReferenceRows() {
+        hasLockedReferenceRows = true;
+    }
+
+    /** Whether any statement may have done that. */
+    public boolean hasLockedReferenceRows() {
+        return hasLockedReferenceRows;
     }
 
     /** Whether the client has an open savepoint. */
