@@ -54,6 +54,27 @@ class StalledClientsIT {
         bank.check();
     }
 
+    /** A node spends a second id, and a round of consensus, on a transaction whose id a client may have seen. */
+    @Test
+    void idInTheDecisionCostsNoRoundOfConsensus() throws SQLException {
+        int commits = 100;
+        router.execute("CREATE TABLE pair (key int)", "CALL omnisql.shard_table('pair', 'key', '{100}')");
+        long before = nextIdOfHome();
+        try (Connection client = router.connect()) {
+            for (int i = 0; i < commits; i++) {
+                TestCluster.execute(
+                        client, "BEGIN; INSERT INTO pair VALUES (1); INSERT INTO pair VALUES (150); COMMIT");
+            }
+        }
+
+        assertThat(nextIdOfHome() - before).isBetween((long) commits, 2L * commits - 1);
+    }
+
+    private static long nextIdOfHome() throws SQLException {
+        return Long.parseLong(
+                database.group(1).query("SELECT pg_current_xact_id()").getFirst());
+    }
+
     @Test
     void clientThatWaitsForALogIndexDoesSoAfterItsBarrier() throws Exception {
         var confirmed = new Wire.Trap(List.of("linearizable */ SELECT; COMMIT"), true, () -> {});

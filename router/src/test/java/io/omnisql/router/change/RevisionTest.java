@@ -17,6 +17,6 @@ class RevisionTest {
 
         assertThat(Revision.CURRENT + " " + HexFormat.of().formatHex(hash, 0, 8))
                 .as("After a change of the scripts, raise Revision.CURRENT, and then record both here")
-                .isEqualTo("20 ac3dabcc06b74102");
+                .isEqualTo("21 791b6be50a10e018");
     }
 }

@@ -18,9 +18,12 @@ CREATE CONSTRAINT TRIGGER pass_barrier AFTER INSERT ON omnisql.decision INITIALL
 FOR EACH ROW WHEN (NEW.is_committed) EXECUTE FUNCTION omnisql.pass_barrier();
 ALTER TABLE omnisql.decision ENABLE ALWAYS TRIGGER pass_barrier;
 
+-- A node waits for consensus before a client may see a transaction id. This one stays in the group, and nodes do not read the functions of this schema.
+CREATE OR REPLACE FUNCTION omnisql.deciding_transaction() RETURNS xid8 LANGUAGE sql STABLE RETURN pg_catalog.pg_current_xact_id();
+
 -- A reader that does not get the lock looks here for decisions that are newer than a snapshot. The default must not rewrite the table.
 ALTER TABLE omnisql.decision ADD IF NOT EXISTS transaction xid8;
-ALTER TABLE omnisql.decision ALTER transaction SET DEFAULT pg_current_xact_id();
+ALTER TABLE omnisql.decision ALTER transaction SET DEFAULT omnisql.deciding_transaction();
 CREATE INDEX IF NOT EXISTS decision_transaction ON omnisql.decision (transaction);
 
 -- A STABLE function has the snapshot of the query that calls it, and so has the cursor that it opens.
