@@ -3,6 +3,7 @@ package io.omnisql.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.testkit.TestCluster;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -599,6 +600,27 @@ class FailsClosedIT {
     void handlerHidesNoErrorOfTheRoutersOwnServer(String condition) throws SQLException {
         String upsert = "INSERT INTO shift VALUES (2), (151) ON CONFLICT ON CONSTRAINT shift_pkey DO NOTHING";
         assertOutcome("BEGIN; DO $$BEGIN %s;EXCEPTION WHEN %s THEN END$$".formatted(upsert, condition), "0A000");
+    }
+
+    @Test
+    void repeatedQuerySkipsARefusalUntilItsViewChanges() throws IOException, SQLException {
+        router.execute("CREATE VIEW worked AS SELECT key FROM shift");
+        try (Connection client = connect()) {
+            assertThat(refusalsOf(client, "TABLE worked")).isEqualTo(2);
+            assertThat(refusalsOf(client, "TABLE worked")).isEqualTo(1);
+
+            router.execute("CREATE OR REPLACE VIEW worked AS SELECT key FROM shift WHERE key = 150");
+            long across = router.metric("omnisql_router_statements_total{route=\"across\"");
+            assertThat(TestCluster.query(client, "TABLE worked")).containsExactly("150");
+            assertThat(router.metric("omnisql_router_statements_total{route=\"across\""))
+                    .isEqualTo(across);
+        }
+    }
+
+    private static long refusalsOf(Connection client, String query) throws IOException, SQLException {
+        long before = router.metric("omnisql_router_refusals_total");
+        TestCluster.execute(client, query);
+        return router.metric("omnisql_router_refusals_total") - before;
     }
 
     @Test

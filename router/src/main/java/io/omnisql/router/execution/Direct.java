@@ -31,6 +31,7 @@ import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ final class Direct {
     private final Blocks blocks;
     private final Channel client;
     private final Across across;
+    private final QueriesAcross queriesAcross = new QueriesAcross();
 
     /** The search that has preceded the running statement, if any. */
     private @Nullable KeyedRetry search;
@@ -185,7 +187,12 @@ final class Direct {
             } else if (refusal.owner() != route.group && route.isPinned) {
                 throw Refusal.unsupported("the statement needs rows of group %d, but runs in group %d"
                         .formatted(refusal.owner(), route.group));
-            } else if (refusal.owner() != route.group && ++refusals == 2) {
+            } else if (refusal.owner() != route.group
+                    && (++refusals == 2
+                            || queryOf(request, layout, route)
+                                    .filter(queriesAcross::has)
+                                    .isPresent())) {
+                queryOf(request, layout, route).ifPresent(queriesAcross::add);
                 if (key != null && request.idempotencyKey(key) != null) {
                     throw Refusal.keyNeedsOneGroup();
                 }
@@ -195,6 +202,13 @@ final class Direct {
             }
         }
         throw Refusal.moved();
+    }
+
+    /** A block may have DDL that the layout lacks. */
+    private Optional<QueriesAcross.Query> queryOf(Request request, Layout layout, Route route) throws IOException {
+        return blocks.isOpen()
+                ? Optional.empty()
+                : QueriesAcross.Query.of(request, blocks.reachOf(request), layout, route.settings);
     }
 
     /** {@link SetValue} repeats the calls in group 1, so the statement must have made them all when it returns. */
