@@ -117,14 +117,11 @@ public final class SmallDisks implements AutoCloseable {
         }
     }
 
-    /** Takes the free space of the node's disk except for these bytes. */
+    /** Takes the free space of the node's disk except for these bytes. A further call takes what the node has freed since. */
     public void leaveFree(TestNode node, long bytes) {
-        long taken = node.folder().toFile().getUsableSpace() - bytes;
-        require(
-                "fallocate",
-                "--length",
-                Long.toString(taken),
-                Path.of(own(node), FILLER).toString());
+        Path filler = Path.of(own(node), FILLER);
+        long taken = filler.toFile().length() + node.folder().toFile().getUsableSpace() - bytes;
+        require("fallocate", "--length", Long.toString(taken), filler.toString());
     }
 
     /** A node frees space by itself, for example that of a segment that it could not complete. So the disk is filled again. */

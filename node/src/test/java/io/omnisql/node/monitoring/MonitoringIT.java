@@ -235,14 +235,17 @@ class MonitoringIT {
         }
     }
 
+    /** The node makes room by deleting the copy that a snapshot has replaced in another test, so the disk is filled again. */
     @Test
     void littleDiskSpaceIsReportedWhileTheNodeStillWorks() throws IOException {
         disks.assumeMounted();
         TestNode follower = cluster.followers().getFirst();
 
-        disks.leaveFree(follower, 120L << 20);
         try {
-            awaitFiring("OmniSqlDiskSpaceLow", follower);
+            patiently().untilAsserted(() -> {
+                disks.leaveFree(follower, 120L << 20);
+                assertThat(firingAt("OmniSqlDiskSpaceLow")).containsExactly(Prometheus.instance(follower));
+            });
             assertThat(follower.isReady()).isTrue();
         } finally {
             disks.free(follower);
