@@ -70,6 +70,14 @@ class StalledClientsIT {
         assertThat(nextIdOfHome() - before).isBetween((long) commits, 2L * commits - 1);
     }
 
+    /** A node does not look into these functions, so it would not wait for consensus on the id. */
+    @Test
+    void noFunctionOfTheGroupsShowsAClientItsTransactionId() throws SQLException {
+        assertThat(database.group(1).query("""
+                        SELECT proname FROM pg_proc
+                        WHERE pronamespace = 'omnisql'::regnamespace AND prorettype = 'xid8'::regtype AND has_function_privilege('public', oid, 'EXECUTE')""")).isEmpty();
+    }
+
     private static long nextIdOfHome() throws SQLException {
         return Long.parseLong(
                 database.group(1).query("SELECT pg_current_xact_id()").getFirst());

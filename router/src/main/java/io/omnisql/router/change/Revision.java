@@ -8,7 +8,7 @@ import java.io.IOException;
 /** Corrects functions in the groups without a new format. A group's revision is the comment of {@code omnisql.identity}; 0 without one. */
 public final class Revision {
     /** Raise it with each change of {@link Scripts#ofRevision}. */
-    static final int CURRENT = 21;
+    static final int CURRENT = 22;
 
     private Revision() {}
 

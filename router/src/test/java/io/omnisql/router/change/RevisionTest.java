@@ -17,6 +17,6 @@ class RevisionTest {
 
         assertThat(Revision.CURRENT + " " + HexFormat.of().formatHex(hash, 0, 8))
                 .as("After a change of the scripts, raise Revision.CURRENT, and then record both here")
-                .isEqualTo("21 791b6be50a10e018");
+                .isEqualTo("22 fbac5445e05c469c");
     }
 }

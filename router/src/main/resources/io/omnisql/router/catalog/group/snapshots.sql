@@ -18,13 +18,22 @@ CREATE CONSTRAINT TRIGGER pass_barrier AFTER INSERT ON omnisql.decision INITIALL
 FOR EACH ROW WHEN (NEW.is_committed) EXECUTE FUNCTION omnisql.pass_barrier();
 ALTER TABLE omnisql.decision ENABLE ALWAYS TRIGGER pass_barrier;
 
--- A node waits for consensus before a client may see a transaction id. This one stays in the group, and nodes do not read the functions of this schema.
-CREATE OR REPLACE FUNCTION omnisql.deciding_transaction() RETURNS xid8 LANGUAGE sql STABLE RETURN pg_catalog.pg_current_xact_id();
-
--- A reader that does not get the lock looks here for decisions that are newer than a snapshot. The default must not rewrite the table.
+-- A reader that does not get the lock looks here for decisions that are newer than a snapshot.
 ALTER TABLE omnisql.decision ADD IF NOT EXISTS transaction xid8;
-ALTER TABLE omnisql.decision ALTER transaction SET DEFAULT omnisql.deciding_transaction();
+ALTER TABLE omnisql.decision ALTER transaction DROP DEFAULT;
 CREATE INDEX IF NOT EXISTS decision_transaction ON omnisql.decision (transaction);
+DROP FUNCTION IF EXISTS omnisql.deciding_transaction;
+
+-- A node waits for consensus before a client may see a transaction id, but it does not read the functions of this schema. Unlike the function of a
+-- default, that of a trigger needs no privilege, so no client can get the id from it.
+CREATE OR REPLACE FUNCTION omnisql.note_transaction() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  NEW.transaction := pg_catalog.pg_current_xact_id();
+  RETURN NEW;
+END $$;
+REVOKE ALL ON FUNCTION omnisql.note_transaction FROM PUBLIC;
+CREATE OR REPLACE TRIGGER note_transaction BEFORE INSERT ON omnisql.decision FOR EACH ROW EXECUTE FUNCTION omnisql.note_transaction();
+ALTER TABLE omnisql.decision ENABLE ALWAYS TRIGGER note_transaction;
 
 -- A STABLE function has the snapshot of the query that calls it, and so has the cursor that it opens.
 CREATE OR REPLACE FUNCTION omnisql.open_cursor(step int) RETURNS int LANGUAGE plpgsql STABLE AS $$
