@@ -56,6 +56,27 @@ def report_folders() -> list[Path]:
     return [folder for modules in ("*", "libs/*") for folder in ROOT.glob(f"{modules}/target/*-reports")]
 
 
+def processes_of(session: int) -> list[int]:
+    found = []
+    for file in Path("/proc").glob("[0-9]*/stat"):
+        with contextlib.suppress(OSError):  # It has just ended.
+            state, _, _, its_session, *_ = file.read_bytes().rpartition(b")")[2].split()
+            if int(its_session) == session and state != b"Z":
+                found.append(int(file.parent.name))
+    return found
+
+
+def stop(session: int) -> None:
+    """Ends all processes of a step, and gives them time to clean up. They are in several process groups: timeout, for one, makes its own."""
+    for number in (signal.SIGTERM, signal.SIGKILL):
+        for process in processes_of(session):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(process, number)
+        deadline = time.monotonic() + STOP_SECONDS
+        while processes_of(session) and time.monotonic() < deadline:
+            time.sleep(0.2)
+
+
 def execute(step: Step, left_out: list[str], log: Path) -> int | None:
     """Returns the exit code, or None after an interruption."""
     settings = {"CI": "true", "OMNISQL_CI_FULL": "true", "OMNISQL_CI_POSTGRES": str(step.postgresql), "OMNISQL_CI_PASSED": ",".join(left_out)}
@@ -65,11 +86,8 @@ def execute(step: Step, left_out: list[str], log: Path) -> int | None:
     try:
         return process.wait()
     except KeyboardInterrupt:
-        os.killpg(process.pid, signal.SIGTERM)
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            process.wait(STOP_SECONDS)
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(process.pid, signal.SIGKILL)
+        stop(process.pid)
+        process.wait()
         return None
 
 

@@ -91,6 +91,13 @@ class FullTest(unittest.TestCase):
         self.assertEqual(self.full(), 0)
         self.assertEqual(self.calls[0], "java 17 a.GoodIT")
 
+    def test_an_interruption_ends_other_process_groups_and_lets_them_clean_up(self):
+        self.stage("java", "set -m; (trap 'sleep 1; touch target/cleaned' EXIT; kill $PPID; while ((SECONDS < 50)); do sleep 0.1; done) & wait")
+
+        self.assertEqual(self.full("java"), 1)
+
+        self.assertTrue((self.root / "target/cleaned").exists())
+
     def test_a_skipped_test_must_pass_in_another_step(self):
         self.stage("java", "report a.OneIT newer skipped; report a.TwoIT '' skipped; report a.OneIT 'each(int)' skipped; echo 'SKIPPED: needs 19'")
         self.stage("cluster", "report a.OneIT other; report a.OneIT 'each(int)[1]'; report a.OneIT 'each(int)[2]' skipped", 18)
