@@ -235,7 +235,7 @@ class MonitoringIT {
         }
     }
 
-    /** The node makes room by deleting the copy that a snapshot has replaced in another test, so the disk is filled again. */
+    /** An earlier test may have left a replaced copy of the data. The node deletes that to free space, so this test refills the disk. */
     @Test
     void littleDiskSpaceIsReportedWhileTheNodeStillWorks() throws IOException {
         disks.assumeMounted();
