@@ -33,8 +33,7 @@ class CommitTimestampsTest {
                 session.execute("SELECT pg_logical_emit_message(false, 'test', '', true)");
             }
             without.server().kill();
-            without.server().log().close(); // It would take lines out of the pipe.
-            try (var with = TestPostgres.open(without.folder(), Map.of("track_commit_timestamp", "on"))) {
+            try (var with = without.successor(Map.of("track_commit_timestamp", "on"))) {
                 try {
                     promoteAndCrash(with);
                     with.startPrimary();

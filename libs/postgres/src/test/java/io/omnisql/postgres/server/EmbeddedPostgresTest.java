@@ -121,7 +121,7 @@ class EmbeddedPostgresTest {
             ProcessHandle main = TestPostgres.postmaster(postgres.folder());
             List<ProcessHandle> children = main.descendants().toList();
 
-            try (PostgresServer later = TestPostgres.open(postgres.folder(), Map.of())) {
+            try (PostgresServer later = postgres.successor(Map.of())) {
                 later.kill();
             }
 

@@ -73,14 +73,11 @@ class OpenSegmentsTest {
                 session.execute("CREATE TABLE t ()");
             }
             former.server().kill();
-            former.server().log().close(); // It would take lines out of the pipe.
             Path common = former.folder().resolve("pgdata/pg_wal/000000010000000000000001");
             byte[] contents = Files.readAllBytes(common);
             Path sockets = PostgresServer.defaultSocketFolder(former.folder());
             try (var source = former.copy();
-                    var target = PostgresServer.embedded(
-                            new PostgresServer.Settings(former.folder(), sockets, 100, Map.of()),
-                            new PostgresBinaries(programs, TestPostgres.VERSION))) {
+                    var target = former.successor(Map.of(), new PostgresBinaries(programs, TestPostgres.VERSION))) {
                 promoteAndLoseSegments(source);
                 Files.createSymbolicLink(
                         sockets.resolve(".s.PGSQL." + PostgresServer.REWIND_PORT),

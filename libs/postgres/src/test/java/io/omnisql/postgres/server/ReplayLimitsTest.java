@@ -31,7 +31,7 @@ class ReplayLimitsTest {
     @BeforeEach
     void start() throws IOException {
         high = TestPostgres.start(Map.of(ORIGINS, "20"));
-        low = TestPostgres.open(high.folder(), Map.of(PREPARED, "0"));
+        low = high.successor(Map.of(PREPARED, "0"));
     }
 
     /** Runs the statements with the high limits, and crashes. */
@@ -43,7 +43,6 @@ class ReplayLimitsTest {
             session.execute("SELECT pg_logical_emit_message(false, 'test', '', true)");
         }
         high.server().kill();
-        high.server().log().close(); // It would take lines out of the pipe.
     }
 
     private void crashWithTwelveOrigins() throws IOException {

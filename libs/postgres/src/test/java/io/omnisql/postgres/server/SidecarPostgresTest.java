@@ -105,6 +105,7 @@ class SidecarPostgresTest {
             assertThat(session.single("SELECT seven FROM public.kept")).isEqualTo("7");
         }
         ProcessHandle running = TestPostgres.postmaster(sidecar.dataFolder());
+        server.log().close(); // The pipe must have only one reader.
         try (PostgresServer restartedNode = sidecar.server()) {
             restartedNode.kill();
         }

@@ -89,21 +89,35 @@ public final class TestPostgres implements AutoCloseable {
                         Path.of(System.getenv().getOrDefault("OMNISQL_TEST_POSTGRES_PROGRAMS", "")), VERSION);
     }
 
-    /** Another server on the same folder, as after a restart of the node. */
-    static PostgresServer open(Path folder, Map<String, String> parameters) throws IOException {
+    /** Another server on the same folder, as after a restart of the node. This one no longer reads the log. */
+    PostgresServer successor(Map<String, String> parameters) throws IOException {
+        return successor(parameters, binaries());
+    }
+
+    /** Like {@link #successor(Map)}, with other programs. */
+    PostgresServer successor(Map<String, String> parameters, PostgresBinaries binaries) throws IOException {
+        server.log().close(); // Of two readers of the pipe, one could wait for bytes that the other has taken.
+        return PostgresServer.embedded(settings(folder, parameters, true), binaries);
+    }
+
+    private static PostgresServer open(Path folder, Map<String, String> parameters) throws IOException {
         return open(folder, parameters, true);
     }
 
     private static PostgresServer open(Path folder, Map<String, String> parameters, boolean logsClientData)
             throws IOException {
-        var settings = new PostgresServer.Settings(
+        return PostgresServer.embedded(settings(folder, parameters, logsClientData), binaries());
+    }
+
+    private static PostgresServer.Settings settings(Path folder, Map<String, String> parameters, boolean logsClientData)
+            throws IOException {
+        return new PostgresServer.Settings(
                 folder,
                 PostgresServer.defaultSocketFolder(folder),
                 100,
                 parameters,
                 QuotedParameters.NONE,
                 logsClientData);
-        return PostgresServer.embedded(settings, binaries());
     }
 
     /** Stops PostgreSQL as in a crash if it runs, and starts it. */
