@@ -192,10 +192,11 @@ maven() {
   return "$status"
 }
 
+# The timeout ends unit tests that hang, and leaves their threads in target/surefire-reports/*.dump.
 test_java() {
   step "build and tests"
   select_postgresql
-  maven verify -pl '!e2e' "$@"
+  maven verify -pl '!e2e' -Dsurefire.timeout=1800 "$@"
 }
 
 test_programs() {

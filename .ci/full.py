@@ -77,21 +77,25 @@ def stop(session: int) -> None:
             time.sleep(0.2)
 
 
-def execute(step: Step, left_out: list[str], log: Path) -> int | None:
+def execute(step: Step, left_out: list[str], log: Path, hours: float) -> int | None:
     """Returns the exit code, or None after an interruption."""
     settings = {"CI": "true", "OMNISQL_CI_FULL": "true", "OMNISQL_CI_POSTGRES": str(step.postgresql), "OMNISQL_CI_PASSED": ",".join(left_out)}
     with log.open("w") as output:
         command = [str(ROOT / ".ci/run"), step.stage]
         process = subprocess.Popen(command, env=os.environ | settings, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
     try:
-        return process.wait()
+        return process.wait(hours * 3600)
+    except subprocess.TimeoutExpired:
+        print(f"full.py: the step has not ended within {hours:g} hours", flush=True)
+        stop(process.pid)
+        return process.wait() or 1
     except KeyboardInterrupt:
         stop(process.pid)
         process.wait()
         return None
 
 
-def attempt(name: str, commit: str, results: Results) -> bool:
+def attempt(name: str, commit: str, results: Results, hours: float) -> bool:
     """Runs one step and stores its result. Returns False after an interruption."""
     step, record = STEPS[name], results.begin(name, commit)
     log = results.folder / f"{name}-{time.strftime('%Y%m%d-%H%M%S')}.log"
@@ -99,7 +103,7 @@ def attempt(name: str, commit: str, results: Results) -> bool:
     for folder in report_folders():
         shutil.rmtree(folder)
     start = time.monotonic()
-    code = execute(step, record.passed_classes, log)
+    code = execute(step, record.passed_classes, log, hours)
     if committed() != commit:
         sys.exit(f"full.py: the commit has changed during the step {name}")
     record.seconds += round(time.monotonic() - start)
@@ -113,6 +117,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("steps", nargs="*", metavar="STEP", help=f"run these, even if they have passed: {', '.join(STEPS)}")
     parser.add_argument("--results", type=Path, default=ROOT / "target/full", metavar="FOLDER", help="for results and logs (default: target/full)")
+    parser.add_argument("--step-hours", type=float, default=6, metavar="N", help="a step that takes longer fails (default: 6)")
     parser.add_argument("--table", action="store_true", help="only print the table")
     options = parser.parse_args()
     if unknown := [name for name in options.steps if name not in STEPS]:
@@ -123,7 +128,7 @@ def main() -> int:
 
     commit, results = committed(), Results(options.results)
     for name in [] if options.table else options.steps or results.open_steps(STEPS, commit):
-        if not attempt(name, commit, results):
+        if not attempt(name, commit, results, options.step_hours):
             break
     print(results.table(STEPS, commit))
     return 0 if results.is_whole(STEPS, commit) else 1

@@ -98,6 +98,14 @@ class FullTest(unittest.TestCase):
 
         self.assertTrue((self.root / "target/cleaned").exists())
 
+    def test_a_step_that_hangs_fails_and_the_next_one_runs(self):
+        self.stage("java", "sleep 500")
+
+        self.assertEqual(self.full("--step-hours", "0.0005", "java", "lint"), 1)
+
+        self.assertIn("java failed", self.output)
+        self.assertEqual(self.calls[-1], "lint 17")
+
     def test_a_skipped_test_must_pass_in_another_step(self):
         self.stage("java", "report a.OneIT newer skipped; report a.TwoIT '' skipped; report a.OneIT 'each(int)' skipped; echo 'SKIPPED: needs 19'")
         self.stage("cluster", "report a.OneIT other; report a.OneIT 'each(int)[1]'; report a.OneIT 'each(int)[2]' skipped", 18)
