@@ -12,8 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 
 /** Gives each node a file system of its own that a test can fill. Needs the right to mount; close it after the cluster. */
@@ -25,7 +25,15 @@ public final class SmallDisks implements AutoCloseable {
     private static final String SHUT_DOWN =
             "import fcntl, os, struct, sys; fcntl.ioctl(os.open(sys.argv[1], os.O_RDONLY), 0x8004587D, struct.pack('I', 2))";
 
-    private final List<Path> mounted = new ArrayList<>();
+    private final List<Path> mounted = new CopyOnWriteArrayList<>();
+
+    /** The mounts also end if the test is interrupted. */
+    public SmallDisks() {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            mounted.forEach(folder -> run("fsfreeze", "--unfreeze", folder.toString()));
+            close();
+        }));
+    }
 
     /** Mounts the folders of nodes that were not started yet. Mounts nothing without the right to do so. */
     public void mount(TestCluster cluster) throws IOException {
@@ -150,9 +158,9 @@ public final class SmallDisks implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        for (Path folder : mounted) {
-            require("umount", "--lazy", folder.toString());
+    public synchronized void close() {
+        while (!mounted.isEmpty()) {
+            require("umount", "--lazy", mounted.removeLast().toString());
         }
     }
 }
