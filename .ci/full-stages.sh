@@ -1,11 +1,12 @@
 # shellcheck shell=bash disable=SC2154 # run defines the variables.
 # To be sourced by run: the stages that only full.py needs.
 
+# The stage java has the classes that always run on 17.
 stage_cluster() {
   install_postgresql
   install_newer_postgresql 18 "major upgrades"
   install_minio
-  OMNISQL_TEST_POSTGRES_VERSION=$version ./run-tests.sh cluster "-Dfailsafe.excludes=$(excluded)"
+  OMNISQL_TEST_POSTGRES_VERSION=$version ./run-tests.sh cluster -DexcludedGroups=postgres17 "-Dfailsafe.excludes=$(excluded)"
 }
 
 stage_sharding() {
