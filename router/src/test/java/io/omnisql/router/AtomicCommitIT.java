@@ -6,9 +6,9 @@ import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 class AtomicCommitIT {
     private static final String DECIDE = "omnisql.decision (id, token)";
     private static final String SWITCH = "omnisql.arrange(";
+
+    /** On a slow machine the clients hold their locks longer than a move waits, so it tries again for up to two minutes. */
+    private static final Duration MOVE_MAX = TestCluster.TIMEOUT.multipliedBy(2);
 
     private record Phase(boolean isAfter, List<String> texts) {
         boolean isOfMove() {
@@ -77,9 +80,9 @@ class AtomicCommitIT {
                         groups.get(victim - 1).recover();
                     }
                 }
-                Awaitility.await()
-                        .atMost(TestCluster.TIMEOUT)
-                        .until(() -> Stream.of(first, second).allMatch(this::move));
+                for (TestRouter router : List.of(first, second)) {
+                    Awaitility.await("a move").atMost(MOVE_MAX).until(() -> move(router));
+                }
                 bank.awaitProgress();
             }
             database.awaitNoPreparedTransactions();
@@ -95,14 +98,12 @@ class AtomicCommitIT {
     private void strike(TestRouter router, Phase phase, Runnable fault) {
         var trap = new Wire.Trap(phase.texts, phase.isAfter, fault);
         router.wires().forEach(wire -> wire.set(trap));
-        Awaitility.await(phase.toString())
-                .atMost(TestCluster.TIMEOUT.multipliedBy(2))
-                .until(() -> {
-                    if (phase.isOfMove() && !trap.isTaken().get()) {
-                        boolean _ = move(router);
-                    }
-                    return trap.sprung().isDone();
-                });
+        Awaitility.await(phase.toString()).atMost(MOVE_MAX).until(() -> {
+            if (phase.isOfMove() && !trap.isTaken().get()) {
+                boolean _ = move(router);
+            }
+            return trap.sprung().isDone();
+        });
     }
 
     /** Moves the third range to the other group, if no fault is in the way. */
