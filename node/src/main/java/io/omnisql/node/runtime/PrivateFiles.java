@@ -1,11 +1,9 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.postgres.server.LiveFolder;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
@@ -25,23 +23,12 @@ final class PrivateFiles {
     static void close(Path dataFolder) throws IOException {
         Files.createDirectories(dataFolder);
         int self = owner(dataFolder);
-        Files.walkFileTree(dataFolder, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes ignored) throws IOException {
-                if (owner(folder) != self) {
-                    return FileVisitResult.SKIP_SUBTREE;
-                }
-                restrict(folder);
-                return FileVisitResult.CONTINUE;
+        LiveFolder.walk(dataFolder.toRealPath(), (path, attributes) -> {
+            boolean isOwn = (attributes.isDirectory() || attributes.isRegularFile()) && owner(path) == self;
+            if (isOwn) {
+                restrict(path);
             }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                if (attributes.isRegularFile() && owner(file) == self) {
-                    restrict(file);
-                }
-                return FileVisitResult.CONTINUE;
-            }
+            return isOwn;
         });
     }
 

@@ -1,11 +1,7 @@
 package io.omnisql.postgres.server;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -26,20 +22,12 @@ public record TemporaryFiles(DataFolder files) {
     public Map<Integer, Long> bytesByProcess() throws IOException {
         Path folder = files.data().resolve("base/pgsql_tmp");
         Map<Integer, Long> bytes = new HashMap<>();
-        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                Matcher owner = OWNER.matcher(folder.relativize(file).toString());
-                if (owner.lookingAt()) {
-                    bytes.merge(Integer.valueOf(owner.group(1)), attributes.size(), Long::sum);
-                }
-                return FileVisitResult.CONTINUE;
+        LiveFolder.walk(folder, (file, attributes) -> {
+            Matcher owner = OWNER.matcher(folder.relativize(file).toString());
+            if (attributes.isRegularFile() && owner.lookingAt()) {
+                bytes.merge(Integer.valueOf(owner.group(1)), attributes.size(), Long::sum);
             }
-
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException deleted) {
-                return FileVisitResult.CONTINUE;
-            }
+            return true;
         });
         return bytes;
     }

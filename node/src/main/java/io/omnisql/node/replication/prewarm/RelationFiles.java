@@ -1,16 +1,15 @@
 package io.omnisql.node.replication.prewarm;
 
 import io.omnisql.postgres.jdbc.Queries;
+import io.omnisql.postgres.server.LiveFolder;
 import io.omnisql.postgres.server.PageCache;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The files of tables and indexes in PostgreSQL's data, and this node's cache of them. */
 record RelationFiles(Path data) implements Sweep.Cache {
@@ -25,15 +24,17 @@ record RelationFiles(Path data) implements Sweep.Cache {
               FROM unnest(?::text[], ?::int8[], ?::int8[]) AS r (file, first, blocks)""";
 
     List<Sweep.File> list() throws IOException {
-        try (Stream<Path> found =
-                Files.find(data.resolve("base"), 2, (_, file) -> file.isRegularFile() && file.size() >= BYTES_MIN)) {
-            return found.map(file -> new Sweep.File(data.relativize(file).toString(), (int)
-                            (file.toFile().length() / PageCache.BLOCK_BYTES)))
-                    .filter(file -> NAME.matcher(file.name()).matches())
-                    .toList();
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
+        List<Sweep.File> found = new ArrayList<>();
+        LiveFolder.walk(data.resolve("base"), (file, attributes) -> {
+            String name = data.relativize(file).toString();
+            if (attributes.isRegularFile()
+                    && attributes.size() >= BYTES_MIN
+                    && NAME.matcher(name).matches()) {
+                found.add(new Sweep.File(name, (int) (attributes.size() / PageCache.BLOCK_BYTES)));
+            }
+            return true;
+        });
+        return found;
     }
 
     @Override
