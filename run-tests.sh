@@ -234,9 +234,9 @@ side_by_side() {
   [ ${#failed[@]} = 0 ]
 }
 
-# A class that is asked for by its name runs although it has the tag long.
+# A class that is asked for by its name runs although it has the tag long. Many of the others mostly wait, so four run side by side.
 short=(-Dseeds=20)
-[[ " $*" == *" -Dtest="* || " $*" == *" -Dit.test="* ]] || short+=(-DexcludedGroups=long -Doperator.skipPackage -Dtest.noAotCache)
+[[ " $*" == *" -Dtest="* || " $*" == *" -Dit.test="* ]] || short+=(-DexcludedGroups=long -DforkCount=4 -Doperator.skipPackage -Dtest.noAotCache)
 
 case "$what" in
   standard) test_java "${short[@]}" "$@" ;;

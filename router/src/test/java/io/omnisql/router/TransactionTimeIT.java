@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /** A transaction has one {@code now()}, or gets 0A000. Keys from 100 to 199 are in group 2, and the two other ranges in group 1. */
+@Tag("long")
 class TransactionTimeIT {
     private static final String SCHEMA = """
             CREATE TABLE product (key int PRIMARY KEY, seen timestamptz);
