@@ -181,6 +181,23 @@ print_totals() {
     END { printf "== %s: %d tests passed, %d failed, %d skipped (after %d:%02d)\n", result, all - failed - skipped, failed, skipped, seconds / 60, seconds % 60 }'
 }
 
+# Fails if a class that -Dtest or -Dit.test names has not run. Maven cannot check this, because most modules lack the class.
+check_named_classes() {
+  local option name names
+  local -A selections
+  for option in "$@"; do
+    [[ ! $option =~ ^-D(test|it\.test)=(.*) ]] || selections[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]}
+  done
+  IFS=', ' read -r -a names <<<"${selections[*]}"
+  for name in "${names[@]%#*}"; do
+    [[ $name =~ ^[[:alnum:]]+$ ]] || continue # A pattern.
+    if [ -z "$(find {.,libs}/*/target/{surefire,failsafe}-reports -name "TEST-*.${name}[.$]*" 2>/dev/null)" ]; then
+      echo "run-tests.sh: no test of $name has run. Check the name, and that the class belongs to the group '$what'" >&2
+      return 1
+    fi
+  done
+}
+
 # Maven tests independent modules side by side.
 maven() {
   local status=0
@@ -189,6 +206,7 @@ maven() {
   mvn -B -T 2 "-Dseed.base=${commit:0:12}" "${postgresql_options[@]}" "$@" || status=$?
   print_slowest_classes || true
   [ "$status" = 0 ] || print_failed_tests >&2 || true
+  [ "$status" != 0 ] || check_named_classes "$@" || status=1
   return "$status"
 }
 

@@ -9,9 +9,10 @@ stage_cluster() {
   OMNISQL_TEST_POSTGRES_VERSION=$version ./run-tests.sh cluster -DexcludedGroups=postgres17 "-Dfailsafe.excludes=$(excluded)"
 }
 
+# Maven ignores failsafe.excludes when it.test selects the classes.
 stage_sharding() {
   install_postgresql
-  OMNISQL_TEST_POSTGRES_VERSION=$version ./run-tests.sh sharding "-Dfailsafe.excludes=$(excluded)"
+  OMNISQL_TEST_POSTGRES_VERSION=$version ./run-tests.sh sharding "-Dit.test=io/omnisql/router/*IT${passed:+,!${passed//,/,!}}"
 }
 
 stage_upgrade() {
@@ -19,13 +20,18 @@ stage_upgrade() {
   ./run-tests.sh upgrade
 }
 
-stage_sharded_regression() {
+# with_sources GROUP: a group of run-tests.sh that needs PostgreSQL's sources.
+with_sources() {
   if [ -z "${OMNISQL_TEST_POSTGRES_SOURCES:-}" ]; then
-    skip "the regression scripts through a router: OMNISQL_TEST_POSTGRES_SOURCES is not set"
+    skip "$1: OMNISQL_TEST_POSTGRES_SOURCES is not set"
   else
-    ./run-tests.sh sharded-regression "$OMNISQL_TEST_POSTGRES_SOURCES"
+    ./run-tests.sh "$1" "$OMNISQL_TEST_POSTGRES_SOURCES"
   fi
 }
+
+stage_regression() { with_sources regression; }
+
+stage_sharded_regression() { with_sources sharded-regression; }
 
 stage_simulate() { ./run-tests.sh simulate --hours 0.25; }
 
@@ -44,8 +50,8 @@ stage_operator_soak() {
 # Five members of prod take five machines, and an upgrade of the machines adds one.
 stage_rehearsal() {
   install_api_server # For kubectl.
-  if [ -x "$lab" ] && timeout 1800 "$lab" up 6; then
-    OMNISQL_E2E_SHARED_FOLDER=$lab_shared_folder on_lab timeout 1h ./run-tests.sh e2e --all -Dit.test=RehearsalIT
+  if [ -z "${OMNISQL_E2E_MACHINE:-}" ] && [ -x "$lab" ]; then
+    OMNISQL_E2E_SHARED_FOLDER=$lab_shared_folder on_lab 6 timeout 1h ./run-tests.sh e2e --all -Dit.test=RehearsalIT
   else
     ./run-tests.sh e2e --all -Dit.test=RehearsalIT
   fi

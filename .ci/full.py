@@ -32,7 +32,7 @@ class Step:
 
 
 STEPS = {
-    **{stage: Step(stage) for stage in ("lint", "programs", "deployment", "upgrade", "sharded_regression")},
+    **{stage: Step(stage) for stage in ("lint", "programs", "deployment", "upgrade", "regression", "sharded_regression")},
     "java": Step("java", skips_by_version=True),
     **{f"{stage}-{version}": Step(stage, version, skips_by_version=True) for version in (18, 19) for stage in ("formats", "cluster")},
     "sharding-18": Step("sharding", 18, skips_by_version=True),
@@ -87,17 +87,18 @@ def execute(step: Step, left_out: list[str], log: Path, hours: float) -> int | N
         return process.wait(hours * 3600)
     except subprocess.TimeoutExpired:
         print(f"full.py: the step has not ended within {hours:g} hours", flush=True)
-        stop(process.pid)
-        return process.wait() or 1
+        return 1
     except KeyboardInterrupt:
+        return None
+    finally:
         stop(process.pid)
         process.wait()
-        return None
 
 
 def attempt(name: str, commit: str, results: Results, hours: float) -> bool:
     """Runs one step and stores its result. Returns False after an interruption."""
     step, record = STEPS[name], results.begin(name, commit)
+    committed()  # The results may be in a folder that Git does not ignore.
     log = results.folder / f"{name}-{time.strftime('%Y%m%d-%H%M%S')}.log"
     print(f"{time.strftime('%T')} {name}: {log}", flush=True)
     for folder in report_folders():

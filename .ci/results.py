@@ -10,6 +10,9 @@ from xml.etree import ElementTree
 
 # Maven prints this after the last test of a class, including its nested classes.
 CLASS_ENDED = re.compile(r"Tests run: .* in ([\w.]+IT)\b(?!\$)")
+ANY_SKIP = re.compile(r"SKIPPED: .*")
+# .ci/run ends with these lines, for what it could not install.
+STAGE_SKIP = re.compile(r"SKIPPED in this run: .*")
 
 
 def class_of(test: str) -> str:
@@ -17,8 +20,12 @@ def class_of(test: str) -> str:
 
 
 def outcomes(report: Path) -> Iterator[tuple[str, str]]:
-    """CLASS#METHOD and passed, failed or skipped, for each test in a JUnit report."""
-    for case in ElementTree.parse(report).iter("testcase"):
+    """CLASS#METHOD and passed, failed or skipped, for each test in a JUnit report. A class that skips itself before its first test lists none."""
+    suite = ElementTree.parse(report).getroot()
+    cases = suite.findall("testcase")
+    if not cases:
+        yield f"{suite.get('name')}#", "skipped"
+    for case in cases:
         kinds = {child.tag for child in case}
         outcome = "failed" if kinds & {"failure", "error"} else "skipped" if "skipped" in kinds else "passed"
         yield f"{case.get('classname')}#{case.get('name')}", outcome
@@ -51,13 +58,14 @@ class Record:
                 if code == 0:
                     raise
         # A message does not say which class has printed it, so none of this attempt counts as passed.
-        self.messages = [] if skips_by_version else sorted(set(re.findall(r"SKIPPED: .*", log)))
+        self.messages = sorted(set((STAGE_SKIP if skips_by_version else ANY_SKIP).findall(log)))
         if not self.messages:
             reported = {class_of(test) for test in self.tests}
             incomplete = {class_of(test) for test, outcome in self.tests.items() if outcome != "passed"}
             self.passed_classes = sorted({*self.passed_classes, *CLASS_ENDED.findall(log)} & reported - incomplete)
-        self.outcome = "interrupted" if code is None else "failed" if code else "skipped" if self.messages else "passed"
-        self.failures += self.outcome == "failed" or "failed" in self.tests.values()
+        has_failed = bool(code) or "failed" in self.tests.values()
+        self.outcome = "interrupted" if code is None else "failed" if has_failed else "skipped" if self.messages else "passed"
+        self.failures += has_failed
 
 
 class Results:
@@ -73,9 +81,11 @@ class Results:
             sys.exit(f"full.py: {self.file} is unreadable ({error}). Remove it to begin again")
 
     def begin(self, step: str, commit: str) -> Record:
-        """The record to which the next attempt adds. Until that ends, the step has not passed."""
-        if step not in self.records or self.records[step].commit != commit:
+        """The record to which the next attempt adds. Until that ends, the step has not passed. A step with nothing left to do runs whole again."""
+        if step not in self.of(commit):
             self.records[step] = Record(commit)
+        elif not self.open_steps([step], commit):
+            self.records[step].passed_classes = []
         self.records[step].outcome = "interrupted"
         self.save()
         return self.records[step]
@@ -90,25 +100,27 @@ class Results:
         return {name: record for name, record in self.records.items() if record.commit == commit}
 
     def open_steps(self, steps: Collection[str], commit: str) -> list[str]:
+        """The steps that have not passed. Those with skipped tests follow only when none is left, because these tests may pass in another."""
         passed = {name for name, record in self.of(commit).items() if record.outcome == "passed"}
-        return [name for name in steps if name not in passed]
+        skipping = {step for step, _ in self.skipped(commit)}
+        return [name for name in steps if name not in passed] or [name for name in steps if name in skipping]
 
-    def skipped(self, commit: str) -> list[str]:
-        """What steps have skipped on this commit, except the tests that have passed in another one."""
+    def skipped(self, commit: str) -> list[tuple[str, str]]:
+        """Each step with what it has skipped on this commit, except the tests that have passed in another one."""
         records = self.of(commit)
         passed = {name for record in records.values() for test, outcome in record.tests.items() if outcome == "passed" for name in wholes(test)}
-        lines = []
+        skips = []
         for step, record in records.items():
-            lines += [f"{step}: {message}" for message in record.messages]
-            lines += [f"{step}: {test}" for test, outcome in record.tests.items() if outcome == "skipped" and test not in passed]
-        return lines
+            skips += [(step, message) for message in record.messages]
+            skips += [(step, test) for test, outcome in record.tests.items() if outcome == "skipped" and test not in passed]
+        return skips
 
     def is_whole(self, steps: Collection[str], commit: str) -> bool:
-        return not self.open_steps(steps, commit) and not self.skipped(commit)
+        return not self.open_steps(steps, commit)
 
     def table(self, steps: Collection[str], commit: str) -> str:
         """The workflow of a release looks for its last line."""
-        row = "{:<16}{:<13}{:<10}{:>7}{:>7}{:>17}".format
+        row = "{:<20}{:<13}{:<10}{:>7}{:>7}{:>17}".format
         lines = [row("step", "result", "commit", "minutes", "tests", "failed attempts")]
         for step in steps:
             if record := self.records.get(step):
@@ -117,6 +129,6 @@ class Results:
             else:
                 lines.append(row(step, "not run", "", "", "", ""))
         if skipped := self.skipped(commit):
-            lines += ["", "Skipped, and passed in no other step:", *skipped]
+            lines += ["", "Skipped, and passed in no other step:", *(f"{step}: {what}" for step, what in skipped)]
         lines += ["", f"Everything has passed on {commit}" if self.is_whole(steps, commit) else f"Not everything has passed on {commit}"]
         return "\n".join(line.rstrip() for line in lines)

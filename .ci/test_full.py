@@ -20,6 +20,12 @@ report() {
   echo "<testsuite><testcase classname='$1' name='$2'>${3:+<$3/>}</testcase></testsuite>" >"node/target/failsafe-reports/TEST-$1-$2.xml"
   echo "[INFO] Tests run: 1, Time elapsed: 1 s -- in $1"
 }
+# aborted CLASS: what Maven writes for a class that skips itself before its first test.
+aborted() {
+  mkdir -p node/target/failsafe-reports
+  echo "<testsuite name='$1' tests='0'/>" >"node/target/failsafe-reports/TEST-$1.xml"
+  echo "[INFO] Tests run: 0, Time elapsed: 1 s -- in $1"
+}
 if [ -f "target/$1-$OMNISQL_CI_POSTGRES" ]; then . "target/$1-$OMNISQL_CI_POSTGRES"; fi
 """
 
@@ -107,7 +113,7 @@ class FullTest(unittest.TestCase):
         self.assertEqual(self.calls[-1], "lint 17")
 
     def test_a_skipped_test_must_pass_in_another_step(self):
-        self.stage("java", "report a.OneIT newer skipped; report a.TwoIT '' skipped; report a.OneIT 'each(int)' skipped; echo 'SKIPPED: needs 19'")
+        self.stage("java", "report a.OneIT newer skipped; aborted a.TwoIT; report a.OneIT 'each(int)' skipped; echo 'SKIPPED: needs 19'")
         self.stage("cluster", "report a.OneIT other; report a.OneIT 'each(int)[1]'; report a.OneIT 'each(int)[2]' skipped", 18)
         self.assertEqual(self.full(), 1)
         skipped = self.output.split("other step:\n")[1].splitlines()[:-2]
@@ -116,6 +122,50 @@ class FullTest(unittest.TestCase):
         self.stage("cluster", "report a.OneIT newer; report a.TwoIT any; report a.OneIT 'each(int)[2]'", 19)
 
         self.assertEqual(self.full("cluster-19"), 0)
+
+    def test_skipped_tests_run_again_when_nothing_else_is_left(self):
+        self.stage("java", "report a.GoodIT one; aborted a.LackingIT")
+        self.stage("vm", "exit 1")
+        self.assertEqual(self.full(), 1)
+        self.stage("vm", "")
+        self.assertEqual((self.full(), self.calls), (1, ["vm 17"]))
+
+        self.stage("java", "report a.LackingIT one")
+
+        self.assertEqual((self.full(), self.calls), (0, ["java 17 a.GoodIT"]))
+
+    def test_another_version_does_not_make_up_for_what_a_stage_lacks(self):
+        self.stage("java", "report a.StoreIT one")
+        self.stage("cluster", "aborted a.StoreIT; echo 'SKIPPED: no MinIO'; echo 'SKIPPED in this run: no MinIO'", 18)
+
+        self.assertEqual(self.full(), 1)
+
+        self.assertIn("cluster-18: SKIPPED in this run: no MinIO", self.output)
+
+    def test_a_step_that_has_passed_runs_whole_when_it_is_named(self):
+        self.stage("java", "report a.GoodIT one")
+        self.assertEqual(self.full(), 0)
+
+        self.assertEqual((self.full("java"), self.calls), (0, ["java 17"]))
+
+    def test_a_failed_test_fails_its_step_whatever_the_exit_code(self):
+        self.stage("java", "report a.BadIT one failure")
+
+        self.assertEqual(self.full(), 1)
+
+        self.assertIn("java failed", self.output)
+
+    def test_no_process_outlives_its_step(self):
+        self.stage("java", "(trap 'touch target/ended' EXIT; touch target/began; sleep 50) & until [ -f target/began ]; do sleep 0.1; done")
+
+        self.full("java")
+
+        self.assertTrue((self.root / "target/ended").exists())
+
+    def test_results_that_would_change_the_clone_are_refused_before_the_first_step(self):
+        self.assertEqual((self.full("--results", self.root / "results"), self.calls), (1, []))
+
+        self.assertIn("differ from the commit:\n?? results/", self.output)
 
     def test_a_message_of_a_skip_fails_its_step(self):
         self.stage("upgrade", "echo 'SKIPPED: no history' >&2; report a.UpgradeIT one")
