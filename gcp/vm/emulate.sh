@@ -201,11 +201,6 @@ down() {
 
 ended() { ! kill -0 "$1" 2>/dev/null; }
 
-build_client() {
-  [ -f "$client" ] && return
-  (cd "$root" && mvn -q -B -pl client -am package -Dquick)
-}
-
 main_pid() { on "$1" systemctl show -p MainPID --value omnisql-node; }
 restarts() { on "$1" systemctl show -p NRestarts --value omnisql-node; }
 
@@ -213,7 +208,7 @@ restarts() { on "$1" systemctl show -p NRestarts --value omnisql-node; }
 check() {
   trap down EXIT
   find_jdk25
-  build_client
+  "$root/scripts/build.sh" client
   up
   local results=$state/results workload n before
   echo "== the bank workload, while nodes go and come"
