@@ -35,38 +35,40 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <quarkus.platform.version>3.32.1</quarkus.platform.version>
+    <quarkus.platform.version>3.40.2.1</quarkus.platform.version>
     <!-- Newer patches than those of Quarkus' platform, for all modules. -->
-    <netty.version>4.1.140.Final</netty.version>
-    <vertx.version>4.5.35</vertx.version>
+    <netty.version>4.1.142.Final</netty.version>
+    <vertx.version>4.5.38</vertx.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
     <postgresql.binaries.version>17.12.0</postgresql.binaries.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <checker-qual.version>4.3.1</checker-qual.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <archunit.version>1.4.2</archunit.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <assertj.version>3.27.6</assertj.version>
+    <assertj.version>3.27.7</assertj.version>
+    <certificate-generator.version>0.9.3</certificate-generator.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <xz.version>1.10</xz.version>
+    <xz.version>1.13</xz.version>
     <scram.version>3.4</scram.version>
-    <xchart.version>3.8.8</xchart.version>
+    <xchart.version>4.0.4</xchart.version>
+    <vectorgraphics2d.version>0.13</vectorgraphics2d.version>
     <quarkus-operator-sdk.version>7.4.0</quarkus-operator-sdk.version>
     <operator-framework.version>5.2.3</operator-framework.version>
 
-    <compiler-plugin.version>3.14.1</compiler-plugin.version>
-    <surefire-plugin.version>3.5.4</surefire-plugin.version>
-    <spotless-plugin.version>3.11.0</spotless-plugin.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <surefire-plugin.version>3.7.0</surefire-plugin.version>
+    <spotless-plugin.version>3.12.0</spotless-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
-    <checkstyle.version>11.0.0</checkstyle.version>
-    <dependency-plugin.version>3.9.0</dependency-plugin.version>
-    <resources-plugin.version>3.3.1</resources-plugin.version>
-    <jar-plugin.version>3.4.2</jar-plugin.version>
-    <enforcer-plugin.version>3.6.1</enforcer-plugin.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <dependency-plugin.version>3.11.0</dependency-plugin.version>
+    <resources-plugin.version>3.5.0</resources-plugin.version>
+    <jar-plugin.version>3.5.1</jar-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
 
     <!-- Most tests end before the optimising compiler pays off. -->
     <test.jvmArguments>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvmArguments>
@@ -189,7 +191,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
@@ -206,6 +208,11 @@
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.smallrye.certs</groupId>
+        <artifactId>smallrye-certificate-generator</artifactId>
+        <version>${certificate-generator.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -231,6 +238,11 @@
         <groupId>org.knowm.xchart</groupId>
         <artifactId>xchart</artifactId>
         <version>${xchart.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.erichseifert.vectorgraphics2d</groupId>
+        <artifactId>VectorGraphics2D</artifactId>
+        <version>${vectorgraphics2d.version}</version>
       </dependency>
       <dependency>
         <groupId>io.zonky.test.postgres</groupId>
@@ -297,7 +309,7 @@
             </execution>
           </executions>
           <configuration>
-            <argLine>-Xmx1g ${test.jvmArguments}</argLine>
+            <argLine>@{argLine} -Xmx1g ${test.jvmArguments}</argLine>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -351,7 +363,7 @@
                   <message>OmniSQL is built with JDK 25: set JAVA_HOME to one (./run-tests.sh finds it by itself).</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.1,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <bannedDependencies>
                   <message>These versions have known vulnerabilities that a client of a port can use: see CONTRIBUTING.md#dependencies.</message>
@@ -431,7 +443,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.omnisql -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,org.eclipse.microprofile.config.inject.ConfigProperty,org.junit.jupiter.api.io.TempDir</arg>
+                <!-- MixedMutabilityReturnType objects to an early "return List.of()" before a list is built. -->
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:MixedMutabilityReturnType:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.omnisql -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,org.eclipse.microprofile.config.inject.ConfigProperty,org.junit.jupiter.api.io.TempDir</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

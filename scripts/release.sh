@@ -8,7 +8,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=scripts/java-runtime.sh
 . "$root/scripts/java-runtime.sh"
 
-cyclonedx_plugin=org.cyclonedx:cyclonedx-maven-plugin:2.9.1
+cyclonedx_plugin=org.cyclonedx:cyclonedx-maven-plugin:2.9.3
 all_parts=(manifest chart archives sbom images)
 helm=${HELM:-helm}
 

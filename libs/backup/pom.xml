@@ -14,8 +14,8 @@
 
   <properties>
     <opendal.version>0.48.2</opendal.version>
-    <aws-sdk.version>2.61.7</aws-sdk.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <jagged.version>1.0.0</jagged.version>
     <cron-utils.version>9.2.1</cron-utils.version>
   </properties>

@@ -70,7 +70,7 @@ final class Charts {
     /** Gives each group of {@code groupSize} series one colour. In a group, all series after the first are dashed. */
     static XYChart coloured(XYChart chart, int groupSize) {
         int number = 0;
-        for (XYSeries series : chart.getSeriesMap().values()) {
+        for (XYSeries series : chart.getSeriesCollection()) {
             series.setLineColor(COLOURS.get(number / groupSize % COLOURS.size()));
             series.setLineStyle(number % groupSize == 0 ? SOLID : DASHED);
             series.setMarker(SeriesMarkers.NONE);

@@ -13,10 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
-import org.knowm.xchart.BitmapEncoder;
-import org.knowm.xchart.BitmapEncoder.BitmapFormat;
-import org.knowm.xchart.VectorGraphicsEncoder;
-import org.knowm.xchart.VectorGraphicsEncoder.VectorGraphicsFormat;
+import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.XYChart;
 
 /**
@@ -135,8 +132,8 @@ public final class Plots {
     }
 
     private static List<Path> save(XYChart chart, Path name) throws IOException {
-        BitmapEncoder.saveBitmap(chart, name.toString(), BitmapFormat.PNG);
-        VectorGraphicsEncoder.saveVectorGraphic(chart, name.toString(), VectorGraphicsFormat.SVG);
+        ChartEncoder.saveChart(chart, name.toString(), "png");
+        ChartEncoder.saveChart(chart, name.toString(), "svg");
         return List.of(
                 name.resolveSibling(name.getFileName() + ".png"), name.resolveSibling(name.getFileName() + ".svg"));
     }

@@ -161,14 +161,11 @@ final class UsageScanner {
             }
             String value = next;
             Token following = advance();
-            if (token == Token.SYMBOL) {
-                symbol(value);
-            } else if (token == Token.QUOTED_NAME) {
-                name(value.replace("\"\"", "\""));
-            } else if (token == Token.WORD) {
-                word(value, following == Token.WORD || following == Token.QUOTED_NAME);
-            } else {
-                expected = null;
+            switch (token) {
+                case SYMBOL -> symbol(value);
+                case QUOTED_NAME -> name(value.replace("\"\"", "\""));
+                case WORD -> word(value, following == Token.WORD || following == Token.QUOTED_NAME);
+                default -> expected = null;
             }
             if (token != Token.QUOTED_NAME && !previous.equals(".")) {
                 conditions.see(value, previous, depth);

@@ -107,15 +107,16 @@ public final class Analysis implements AutoCloseable {
         List<BackendMessage.Column> columns = List.of();
         Buffer error = null;
         for (char type = session.next(); type != 'Z'; type = session.next()) {
-            if (type == 't') {
-                Buffer message = session.message();
-                for (int at = Frames.HEADER_BYTES + Short.BYTES; at < message.length(); at += Integer.BYTES) {
-                    parameters.add(message.getInt(at));
+            switch (type) {
+                case 't' -> {
+                    Buffer message = session.message();
+                    for (int at = Frames.HEADER_BYTES + Short.BYTES; at < message.length(); at += Integer.BYTES) {
+                        parameters.add(message.getInt(at));
+                    }
                 }
-            } else if (type == 'T') {
-                columns = BackendMessage.columns(session.message());
-            } else if (type == 'E') {
-                error = session.error();
+                case 'T' -> columns = BackendMessage.columns(session.message());
+                case 'E' -> error = session.error();
+                default -> {}
             }
         }
         if (error != null) {

@@ -136,17 +136,19 @@ public final class CopyIn {
         Buffer error = null;
         long rows = 0;
         for (char type = server.receive(); type != 'Z'; type = server.receive()) {
-            if (type == 'E') {
-                error = server.error();
-            } else if (type == 'C') {
-                rows = Long.parseLong(Messages.text(server.message(), Frames.HEADER_BYTES + "COPY ".length()));
-            } else if (type == 'N') {
-                Buffer notice = server.message();
-                if (isFirst || !BackendMessage.field(notice, 'F').startsWith("copyfrom")) {
-                    synchronized (client) {
-                        client.write(notice);
+            switch (type) {
+                case 'E' -> error = server.error();
+                case 'C' ->
+                    rows = Long.parseLong(Messages.text(server.message(), Frames.HEADER_BYTES + "COPY ".length()));
+                case 'N' -> {
+                    Buffer notice = server.message();
+                    if (isFirst || !BackendMessage.field(notice, 'F').startsWith("copyfrom")) {
+                        synchronized (client) {
+                            client.write(notice);
+                        }
                     }
                 }
+                default -> {}
             }
         }
         return new Answer(error, rows);
