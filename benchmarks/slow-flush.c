@@ -16,10 +16,10 @@ static int (*real_fsync)(int);
 static int (*real_fdatasync)(int);
 static const char *micros_text;
 
-__attribute__((constructor)) static void begin(void) {
+[[gnu::constructor]] static void begin() {
     const char *path = getenv("FLUSH_MICROS_FILE");
-    int file = path == NULL ? -1 : open(path, O_RDONLY);
-    micros_text = mmap(NULL, getpagesize(), PROT_READ, MAP_SHARED, file, 0);
+    int file = path == nullptr ? -1 : open(path, O_RDONLY);
+    micros_text = mmap(nullptr, getpagesize(), PROT_READ, MAP_SHARED, file, 0);
     if (micros_text == MAP_FAILED) {
         fputs("slow-flush: FLUSH_MICROS_FILE must name a readable file\n", stderr);
         exit(EXIT_FAILURE);

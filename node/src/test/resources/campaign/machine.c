@@ -23,10 +23,10 @@ static const struct faults no_faults;
 static const volatile struct faults *faults = &no_faults;
 static int (*libc_clock_gettime)(clockid_t, struct timespec *);
 
-__attribute__((constructor)) static void map_faults(void) {
+[[gnu::constructor]] static void map_faults() {
     const char *path = getenv("OMNISQL_TEST_MACHINE");
-    int file = path == NULL ? -1 : open(path, O_RDONLY);
-    void *mapped = mmap(NULL, sizeof no_faults, PROT_READ, MAP_SHARED, file, 0);
+    int file = path == nullptr ? -1 : open(path, O_RDONLY);
+    void *mapped = mmap(nullptr, sizeof no_faults, PROT_READ, MAP_SHARED, file, 0);
     if (mapped == MAP_FAILED) {
         abort(); /* The test would pass without its faults. */
     }
@@ -37,14 +37,14 @@ __attribute__((constructor)) static void map_faults(void) {
 
 int clock_gettime(clockid_t clock, struct timespec *value) {
     /* Constructors of other libraries can run before this one's. */
-    int status = libc_clock_gettime == NULL ? syscall(SYS_clock_gettime, clock, value) : libc_clock_gettime(clock, value);
+    int status = libc_clock_gettime == nullptr ? syscall(SYS_clock_gettime, clock, value) : libc_clock_gettime(clock, value);
     if (status == 0 && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE)) {
         value->tv_sec += faults->clock_offset_seconds;
     }
     return status;
 }
 
-int gettimeofday(struct timeval *value, __attribute__((unused)) void *zone) {
+int gettimeofday(struct timeval *value, void *) {
     struct timespec now;
     int status = clock_gettime(CLOCK_REALTIME, &now);
     TIMESPEC_TO_TIMEVAL(value, &now);
@@ -54,7 +54,7 @@ int gettimeofday(struct timeval *value, __attribute__((unused)) void *zone) {
 time_t time(time_t *copy) {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
-    return copy == NULL ? now.tv_sec : (*copy = now.tv_sec);
+    return copy == nullptr ? now.tv_sec : (*copy = now.tv_sec);
 }
 
 static int flush(long call, int file) {

@@ -61,6 +61,7 @@ final class Machines implements AutoCloseable {
                 folder,
                 TIMEOUT,
                 "cc",
+                "-std=c23",
                 "-Wall",
                 "-Wextra",
                 "-Werror",
