@@ -1,8 +1,9 @@
 import js from "@eslint/js";
+import { defineConfig } from "eslint/config";
 import hooks from "eslint-plugin-react-hooks";
 import ts from "typescript-eslint";
 
-export default ts.config({ ignores: ["target", "eslint.config.js"] }, js.configs.recommended, ts.configs.strictTypeChecked, {
+export default defineConfig({ ignores: ["target", "eslint.config.js"] }, js.configs.recommended, ts.configs.strictTypeChecked, {
   languageOptions: { parserOptions: { projectService: true } },
   plugins: { "react-hooks": hooks },
   rules: {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks the web console. lint: types, style and format. test: unit tests, and tests in Chromium against a local cluster.
-# It needs Node.js 20 or newer. Chromium is the program in $CHROMIUM, or chromium on the PATH.
+# It needs Node.js 26 or newer. Chromium is the program in $CHROMIUM, or chromium on the PATH.
 # Usage: scripts/check-console.sh lint|test
 set -euo pipefail
 

@@ -14,7 +14,11 @@ const COMMAND_LINE = fileURLToPath(new URL("../../../../bin/omnisql", import.met
 const WAIT_MILLIS_MAX = 120_000;
 
 export class LocalCluster {
-  private constructor(private readonly data: string) {}
+  private readonly data: string;
+
+  private constructor(data: string) {
+    this.data = data;
+  }
 
   /** Starts the nodes on ports below those that the kernel assigns, and tries others if one is in use. */
   static async start(): Promise<LocalCluster> {

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, describe, it } from "node:test";
 import { chromium, type Browser, type Page } from "playwright-core";
-import { LocalCluster } from "./cluster";
+import { LocalCluster } from "./cluster.ts";
 
 const HOSTILE = "<img src=x onerror=alert(1)>";
 const CATALOG = "router/src/main/resources/io/omnisql/router/catalog";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import type { Cluster } from "../../main/ts/api/types";
-import { healthOf, warningsOf } from "../../main/ts/cluster/nodes";
+import type { Cluster } from "../../main/ts/api/types.ts";
+import { healthOf, warningsOf } from "../../main/ts/cluster/nodes.ts";
 
 const clusterWith = (more: object) =>
   ({

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { sessionsOf } from "../../main/ts/activity/sessions";
-import type { Backend, Client, Server } from "../../main/ts/api/types";
+import { sessionsOf } from "../../main/ts/activity/sessions.ts";
+import type { Backend, Client, Server } from "../../main/ts/api/types.ts";
 
 const backend = (pid: number, state: string, query = "") => ({ pid, role: "app", state, query, blockedBy: [] }) as unknown as Backend;
 const standby = (...sessions: Backend[]) => ({ place: "standby", node: 2, sessions }) as unknown as Server;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { toCsv, toJson } from "../../main/ts/sql/export";
-import { mayBeStored } from "../../main/ts/sql/history";
-import { splitScript } from "../../main/ts/sql/script";
+import { toCsv, toJson } from "../../main/ts/sql/export.ts";
+import { mayBeStored } from "../../main/ts/sql/history.ts";
+import { splitScript } from "../../main/ts/sql/script.ts";
 
 it("exports no text as a formula, and keeps negative numbers", () => {
   const rows = ["=1", "+1", "-1", "@A", " =1", 'a"b', "", null].map((text) => [text, "-5"]);

@@ -1,6 +1,6 @@
 /** Joins the clients, which their nodes know, with the backends that the primary and this node's standby list. */
 
-import type { Activity, Backend, Client, Server } from "../api/types";
+import type { Activity, Backend, Client, Server } from "../api/types.ts";
 
 /** A process of PostgreSQL, and its server. */
 export interface Process {

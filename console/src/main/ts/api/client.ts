@@ -7,11 +7,11 @@ const TIMEOUT_MILLIS = 8000;
 
 /** A request failed. The code is the node's, or `unreachable` if no answer of the node arrived. */
 export class ApiError extends Error {
-  constructor(
-    readonly code: string,
-    message: string,
-  ) {
+  readonly code: string;
+
+  constructor(code: string, message: string) {
     super(message);
+    this.code = code;
   }
 }
 

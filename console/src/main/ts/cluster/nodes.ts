@@ -1,8 +1,8 @@
 /** What the reports of the nodes mean to a user. */
 
-import type { Cluster, ClusterNode, Report } from "../api/types";
-import { formatBytes } from "../format";
-import type { Tone } from "../ui/layout";
+import type { Cluster, ClusterNode, Report } from "../api/types.ts";
+import { formatBytes } from "../format.ts";
+import type { Tone } from "../ui/layout.tsx";
 
 /** A short text and its colour. */
 export interface Verdict {

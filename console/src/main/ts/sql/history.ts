@@ -1,6 +1,6 @@
 /** The scripts that a role has run in this browser. */
 
-import { recall, remember } from "../storage";
+import { recall, remember } from "../storage.ts";
 
 /** A script that was run. `at` is in milliseconds since 1970. */
 export interface HistoryEntry {
