@@ -16,14 +16,12 @@ import sys
 from collections.abc import Callable, Collection
 from contextlib import ExitStack
 from pathlib import Path
-from typing import TextIO, TypeVar
+from typing import TextIO
 
 from comparison import report, targets
 from comparison.figures import Failure, Row
 from comparison.scenarios import BASELINES, SCENARIOS, TPCB, TRANSACTIONS, Runner, Scenario, names_in, turn_of
 from comparison.servers import OTHER, RIVALS, SYSTEMS, Servers
-
-T = TypeVar("T")
 
 ROOT = Path(__file__).resolve().parent.parent
 OTHER_PORT_DISTANCE = 20
@@ -51,7 +49,7 @@ def one_of(names: Collection[str]) -> Callable[[str], str]:
     return parse
 
 
-def several(parse: Callable[[str], T]) -> Callable[[str], list[T]]:
+def several[T](parse: Callable[[str], T]) -> Callable[[str], list[T]]:
     """An argument whose values are separated by commas or spaces."""
     return lambda text: list(dict.fromkeys(map(parse, text.replace(",", " ").split() or [text])))
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Creates a database in the GKE cluster that kubectl uses: namespace, storage classes, accounts, metrics, alerts and the OmniSqlCluster.
-# The operator must be installed (manifests/), and so must Python 3.9 or newer. Usage:
+# The operator must be installed (manifests/), and so must Python 3.14 or newer. Usage:
 #   gcp/deploy.sh --env dev|prod --repository REPOSITORY --tag TAG [--backup-account E-MAIL --backup-bucket BUCKET] [--storage-class CLASS] [--print]
 # REPOSITORY, E-MAIL, BUCKET and CLASS are outputs of Terraform. Without a bucket there are no backups. --print only shows the objects.
 set -euo pipefail

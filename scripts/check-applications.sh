@@ -36,7 +36,7 @@ names=("$@")
 for name in "${names[@]}"; do
   [ -f "$sources/$name/run.sh" ] || fail "there is no application '$name' in $sources"
 done
-python3 -c 'import ensurepip' 2>/dev/null || fail "Python 3 with its module venv is missing (Debian: python3-venv)"
+python3 -c 'import ensurepip' 2>/dev/null || fail "Python 3.14 or newer with its module venv is missing"
 find_jdk25
 
 work=$(mktemp -d)

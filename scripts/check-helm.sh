@@ -34,7 +34,7 @@ find_helm() {
   (cd / && GOTOOLCHAIN=local GOFLAGS='' GOBIN=$(dirname "$helm") go install "helm.sh/helm/${version%%.*}/cmd/helm@$version") || skip "Helm cannot be built"
 }
 
-python3 -c 'import yaml' 2>/dev/null || skip "Python with PyYAML is missing (Debian: python3-yaml)"
+python3 -c 'import yaml' 2>/dev/null || skip "Python with PyYAML is missing (pip install PyYAML)"
 find_helm
 
 work=$(mktemp -d)

@@ -53,15 +53,16 @@ if has ruff 'pip install ruff'; then
 fi
 if has mypy 'pip install mypy'; then
   # The files that have type annotations.
-  sources '*.py' | xargs -d '\n' grep -lE '^ *def .*\) ->' | xargs -d '\n' mypy --strict --no-error-summary --cache-dir=target/mypy || status=1
+  sources '*.py' | xargs -d '\n' grep -lE '^ *def .*\) ->' |
+    xargs -d '\n' mypy --strict --python-version "$(<.python-version)" --no-error-summary --cache-dir=target/mypy || status=1
 fi
-if has python3 'Debian: python3'; then
+if has python3 'Python 3.14 or newer'; then
   scripts/check-links.py || status=1
-  if python3 -c 'import yaml' 2>/dev/null || has PyYAML 'Debian: python3-yaml'; then
+  if python3 -c 'import yaml' 2>/dev/null || has PyYAML 'pip install PyYAML'; then
     scripts/check-reference.py || status=1
   fi
 fi
-if has gofmt 'Debian: golang-go'; then
+if has gofmt 'Go 1.27'; then
   differences=$(sources '*.go' | xargs -d '\n' gofmt -d) || status=1
   [ -z "$differences" ] || { echo "$differences" && status=1; }
 fi

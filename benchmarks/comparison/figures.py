@@ -55,7 +55,7 @@ class Row:
     margin: float | None
 
     @staticmethod
-    def of(work: str, connections: int, system: str, rival: str, samples: dict[str, Sample]) -> "Row":
+    def of(work: str, connections: int, system: str, rival: str, samples: dict[str, Sample]) -> Row:
         """Compares two of the samples."""
         both = samples[system], samples[rival]
         p50, p99 = ([each.percentile(share) for each in both] for share in (0.5, 0.99))

@@ -42,7 +42,7 @@ class Endpoint:
     url: str
     environment: Mapping[str, str]
 
-    def with_environment(self, **variables: str) -> "Endpoint":
+    def with_environment(self, **variables: str) -> Endpoint:
         """The same with further variables for libpq."""
         return replace(self, environment={**self.environment, **variables})
 

@@ -8,12 +8,9 @@ from bisect import bisect
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack
 from pathlib import Path
-from typing import TypeVar
 
 from .figures import Failure, Sample
 from .processor import processor_seconds
-
-T = TypeVar("T")
 
 # The start of a turn does not count, because the servers may still work for the previous load.
 RUN_IN_SHARE = 0.2
@@ -81,7 +78,7 @@ class Load:
         return sample
 
 
-def in_turns(items: Sequence[T], turns: int) -> Iterator[T]:
+def in_turns[T](items: Sequence[T], turns: int) -> Iterator[T]:
     """Each item once in each turn. The order alternates, so that a trend of the machine favours none.
 
     >>> "".join(in_turns("abc", 3))

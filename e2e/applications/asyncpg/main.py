@@ -1,7 +1,7 @@
 """Uses asyncpg as an asynchronous service does, and ends with an error at the first wrong result."""
 
 import asyncio
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import asyncpg
 
@@ -34,7 +34,7 @@ async def insert_many(pool):
 
 
 async def copy_records(pool):
-    at = datetime(2026, 1, 1, 12, 30, tzinfo=timezone.utc)
+    at = datetime(2026, 1, 1, 12, 30, tzinfo=UTC)
     records = [("copied", [float(n)], at) for n in range(1000)]
     assert await pool.copy_records_to_table("reading", records=records, columns=["sensor", "samples", "at"]) == "COPY 1000"
     rows = await pool.fetch("SELECT samples, at FROM reading WHERE sensor = 'copied' ORDER BY id")

@@ -1,7 +1,7 @@
 """psycopg 3, unmodified, against the node of the URI in argv[1]. Prints "ok" at the end; any deviation raises."""
 import sys
 import uuid
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from decimal import Decimal
 
 import psycopg
@@ -14,7 +14,7 @@ with psycopg.connect(uri, autocommit=True) as connection:
         "CREATE TABLE psycopg_item (id bigint PRIMARY KEY, name text, price numeric, tags text[], doc jsonb,"
         " at timestamptz, token uuid DEFAULT gen_random_uuid(), made timestamptz DEFAULT now())"
     )
-    at = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc)
+    at = datetime(2026, 1, 2, 3, 4, 5, tzinfo=UTC)
     row = connection.execute(
         "INSERT INTO psycopg_item (id, name, price, tags, doc, at) VALUES (%s, %s, %s, %s, %s, %s) RETURNING id, token",
         (1, "naïve 'quoted'", Decimal("12.50"), ["a", "b"], Jsonb({"k": [1, None]}), at),

@@ -64,7 +64,7 @@ class DriversIT {
     void psycopg() {
         assumeTrue(Program.isInstalled("python3"), "SKIPPED: python3 is not installed");
         succeeds(folder, INSTALL, "python3", "-m", "venv", "python");
-        succeeds(folder, INSTALL, "python/bin/pip", "install", "-q", "psycopg[binary]==3.2.10");
+        succeeds(folder, INSTALL, "python/bin/pip", "install", "-q", "psycopg[binary]==3.3.11");
 
         printsOk(
                 folder, "python/bin/python", SCRIPTS.resolve("psycopg/check.py").toString(), uri);
