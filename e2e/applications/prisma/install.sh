@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 set -euo pipefail
 
-command -v npm >/dev/null || { echo "npm is missing (Debian: npm)"; exit 1; }
+command -v npm >/dev/null || { echo "Node.js 26 with npm is missing"; exit 1; }
 npm install --no-package-lock --no-audit --no-fund
 export CHECKPOINT_DISABLE=1
 # Downloads Prisma's own program for migrations, which is in no package.
