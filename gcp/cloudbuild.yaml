@@ -5,7 +5,7 @@ substitutions:
   _IMAGES: node postgres operator
 steps:
   - id: contexts
-    name: maven:3.9-eclipse-temurin-25
+    name: maven:3.10-eclipse-temurin-25
     entrypoint: bash
     args: [-ceu, "images/build.sh --platform linux/amd64 --contexts /workspace/contexts ${_IMAGES}"]
   - id: build

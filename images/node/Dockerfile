@@ -5,7 +5,8 @@ FROM $BUILDER AS context
 ARG FROM_SOURCE=""
 RUN [ -z "$FROM_SOURCE" ] || { apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless maven binutils; }
 COPY . /context
-RUN [ -z "$FROM_SOURCE" ] || { /context/images/build.sh --contexts /built node && rm -r /context ~/.m2 && mv /built/node /context; }
+RUN [ -z "$FROM_SOURCE" ] || { /context/scripts/fetch-maven.sh /opt/maven \
+    && PATH=/opt/maven/bin:$PATH /context/images/build.sh --contexts /built node && rm -r /context /opt/maven ~/.m2 && mv /built/node /context; }
 
 FROM debian:trixie-slim AS base
 RUN groupadd --gid 10001 omnisql \
