@@ -31,7 +31,7 @@ WHAT
                random functions, views, roles and statements through a router; each must give a plain PostgreSQL's answer or 0A000
   upgrade      upgrades from earlier releases, which it builds from the git history: with kills at every step, and rolling under load
   random-sql   random SQL on three real nodes; results and databases must be equal to those of a plain PostgreSQL
-  console      the web console in headless Chromium, on a local cluster; needs Node.js 20
+  console      the web console in headless Chromium, on a local cluster; needs Node.js 26
   tour         the commands in README.md and in the manual
   applications [NAME...]
                real applications and libraries, such as Django and Hibernate, on a local cluster
@@ -112,7 +112,7 @@ case "$what" in
 esac
 
 find_jdk25
-command -v mvn >/dev/null || { echo "run-tests.sh: Maven 3.8 or newer is needed (Debian: apt-get install maven)" >&2; exit 1; }
+command -v mvn >/dev/null || { echo "run-tests.sh: Maven 3.10 or newer is needed" >&2; exit 1; }
 cd "$root"
 commit=$(git log -1 --format=%H -- . ':!*.md' 2>/dev/null || echo 0)
 

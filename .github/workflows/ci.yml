@@ -46,9 +46,24 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.27"
+          cache: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - name: Install Maven and GCC
+        run: |
+          scripts/fetch-maven.sh "$RUNNER_TEMP/maven"
+          micromamba create -y -q -p "$RUNNER_TEMP/gcc" --override-channels -c conda-forge gcc=16
+          printf '%s\n' "$RUNNER_TEMP"/{maven,gcc}/bin >>"$GITHUB_PATH"
       - uses: hashicorp/setup-terraform@v3
         if: matrix.stage == 'deployment'
         with:

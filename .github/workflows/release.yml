@@ -51,7 +51,7 @@ jobs:
         include:
           - {architecture: amd64, runner: ubuntu-24.04, parts: manifest chart archives sbom images}
           - {architecture: arm64, runner: ubuntu-24.04-arm, parts: archives images}
-    runs-on: ${{ matrix.runner }} # It has Docker, Helm and Maven, and that for amd64 also PyYAML.
+    runs-on: ${{ matrix.runner }} # It has Docker, Helm and an older Maven.
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
@@ -61,6 +61,14 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
+      - name: Install Maven and PyYAML
+        run: |
+          scripts/fetch-maven.sh "$RUNNER_TEMP/maven"
+          echo "$RUNNER_TEMP/maven/bin" >>"$GITHUB_PATH"
+          pip install PyYAML==6.0.5
       - uses: mamba-org/setup-micromamba@v2 # For the image of PostgreSQL 18.
         with:
           init-shell: none
