@@ -82,7 +82,7 @@ find_kustomize() {
       return
     fi
   done
-  export KUSTOMIZE="go run sigs.k8s.io/kustomize/kustomize/v5@v5.7.1 build"
+  export KUSTOMIZE="go run sigs.k8s.io/kustomize/kustomize/v5@v5.8.3 build"
 }
 
 render() {
