@@ -10,6 +10,6 @@ mkdir -p "$1"
 folder=$(realpath "$1")
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
-cd "$work" # The project's options in .mvn are for the newer Maven.
+cd "$work" # Outside the project, which refuses the older Maven.
 mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy "-Dartifact=org.apache.maven:apache-maven:$version:tar.gz:bin" -DoutputDirectory=.
 tar -xzf "apache-maven-$version-bin.tar.gz" --strip-components=1 -C "$folder"
