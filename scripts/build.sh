@@ -28,7 +28,7 @@ show_progress() {
   [ ! -t 1 ] || echo
 }
 
-# Maven 3.8 downloads the POMs of a module one after the other, and only when its turn has come. So each library gets a thread, and before the
+# Maven downloads the POMs of a module only when its turn has come. So each library gets a thread, and before the
 # node's first build a second Maven fetches the POMs of Quarkus meanwhile.
 package() {
   if [[ ${outdated[*]} == *node* && ! -d node/target ]]; then
@@ -36,7 +36,7 @@ package() {
   fi
   mvn "${options[@]}" -T 7 package && return
   wait
-  grep -q 'Could not transfer' "$log" && mvn "${options[@]}" -U package # Two downloads of one file can collide.
+  grep -q 'Could not transfer artifact' "$log" && mvn "${options[@]}" -U package # Two downloads of one file can collide.
 }
 
 for program in "${@:-none}"; do
