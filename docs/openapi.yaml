@@ -24,15 +24,15 @@ components:
           type: string
         type:
           type: string
+          description: "Name of a built-in type, otherwise \"other\"."
           examples:
           - int4
-          description: "Name of a built-in type, otherwise \"other\"."
         type_oid:
           type: integer
           format: int64
+          description: PostgreSQL's object id of the type.
           examples:
           - 23
-          description: PostgreSQL's object id of the type.
     Configuration:
       type: object
       properties:
@@ -126,8 +126,8 @@ components:
           description: "Index of the failed statement, from 0. Missing if no statement\
             \ failed."
     ErrorResponse:
-      type: object
       description: The request failed. The outcome says whether it had an effect.
+      type: object
       properties:
         outcome:
           $ref: "#/components/schemas/Outcome"
@@ -160,16 +160,16 @@ components:
           format: int64
           description: Size of the log's files on the disk.
     NodeStatus:
-      type: object
       description: "State of this node. Each index is a number of log entries, counted\
         \ from the beginning."
+      type: object
       properties:
         node:
           type: integer
           format: int64
+          description: This node's id.
           examples:
           - 1
-          description: This node's id.
         clusterId:
           type: string
         location:
@@ -177,14 +177,14 @@ components:
           description: Zone or region.
         role:
           type: string
+          description: "leader: decides log entries; reader: a read replica; starting:\
+            \ the replication protocol does not run yet."
           enum:
           - leader
           - follower
           - learner
           - reader
           - starting
-          description: "leader: decides log entries; reader: a read replica; starting:\
-            \ the replication protocol does not run yet."
         leader:
           type:
           - integer
@@ -194,12 +194,12 @@ components:
             \ none."
         phase:
           type: string
+          description: Phase of the round.
           enum:
           - none
           - prepare
           - accept
           - recover
-          description: Phase of the round.
         acceptedIndex:
           type: integer
           format: int64
@@ -223,8 +223,8 @@ components:
             leader.
         ballot:
           $ref: "#/components/schemas/Ballot"
-          type: object
           description: Highest ballot that this node has promised.
+          type: object
         configuration:
           $ref: "#/components/schemas/Configuration"
         peers:
@@ -271,13 +271,13 @@ components:
         message:
           type: string
     Outcome:
+      description: "not_done: no effect, so it can be repeated; unknown: it may have\
+        \ an effect, now or later"
       type: string
       enum:
       - done
       - not_done
       - unknown
-      description: "not_done: no effect, so it can be repeated; unknown: it may have\
-        \ an effect, now or later"
     Peer:
       type: object
       properties:
@@ -306,13 +306,13 @@ components:
           type: boolean
         applier:
           type: string
+          description: "Whether decided WAL reaches PostgreSQL; retrying: see replication.problem;\
+            \ stopped: the node is rejoining."
           enum:
           - starting
           - running
           - retrying
           - stopped
-          description: "Whether decided WAL reaches PostgreSQL; retrying: see replication.problem;\
-            \ stopped: the node is rejoining."
         durableAppliedIndex:
           type: integer
           format: int64
@@ -348,14 +348,14 @@ components:
       properties:
         activity:
           type: string
+          description: "What PostgreSQL does; rejoining: its data are being rewound\
+            \ or replaced by a snapshot."
           enum:
           - starting
           - standby
           - promoting
           - primary
           - rejoining
-          description: "What PostgreSQL does; rejoining: its data are being rewound\
-            \ or replaced by a snapshot."
         canLead:
           type: boolean
           description: Whether this node's data allow it to run the primary.
@@ -378,20 +378,23 @@ components:
           description: The position up to which this node's PostgreSQL has applied
             the decided WAL.
     Result:
-      type: object
       description: Result of one statement.
+      type: object
       properties:
         command:
           type: string
+          description: Command tag of PostgreSQL.
           examples:
           - INSERT 0 1
-          description: Command tag of PostgreSQL.
         columns:
           type: array
           items:
             $ref: "#/components/schemas/Column"
           description: Missing if the statement returns no rows.
         rows:
+          description: "Integers, floats and numerics are exact JSON numbers (NaN\
+            \ and Infinity are strings), booleans are true and false, json and jsonb\
+            \ are embedded, NULL is null, all other types are PostgreSQL's text."
           type: array
           examples:
           - - - 1
@@ -400,9 +403,6 @@ components:
           items:
             type: array
             items: {}
-          description: "Integers, floats and numerics are exact JSON numbers (NaN\
-            \ and Infinity are strings), booleans are true and false, json and jsonb\
-            \ are embedded, NULL is null, all other types are PostgreSQL's text."
         notices:
           type: array
           items:
@@ -426,23 +426,23 @@ components:
           format: int64
           description: Bytes received so far.
     SqlRequest:
-      type: object
+      description: Either sql (with parameters) or statements. All statements of a
+        request are one atomic transaction.
       examples:
       - sql: "INSERT INTO kv_table VALUES ($1, $2) RETURNING key"
         parameters:
         - a
         - 1
-      description: Either sql (with parameters) or statements. All statements of a
-        request are one atomic transaction.
+      type: object
       properties:
         sql:
           type: string
           description: One statement.
         parameters:
-          type: array
-          items: {}
           description: "Values of $1, $2, ...: null, true, false, numbers and strings;\
             \ arrays and objects are given as JSON text."
+          type: array
+          items: {}
         statements:
           type: array
           items:
@@ -450,11 +450,11 @@ components:
           description: Several statements. Each is an object or a text.
         read_level:
           type: string
+          description: "Read level. If missing: the default of the node."
           enum:
           - local
           - leader
           - linearizable
-          description: "Read level. If missing: the default of the node."
         not_before:
           type: integer
           format: int64
@@ -462,38 +462,38 @@ components:
             \ of a response."
         max_staleness:
           type: string
-          examples:
-          - 500ms
           description: "At level local, the read sees every write that was acknowledged\
             \ up to this time before the request, such as 500ms, 5s or 1m. If missing:\
             \ no limit. Other levels ignore it."
+          examples:
+          - 500ms
         timeout:
           type: string
-          examples:
-          - 5s
           description: "Maximum time of the request, such as 5s or 1m. If missing:\
             \ the default of the node."
+          examples:
+          - 5s
         settings:
           type: object
-          examples:
-          - timezone: UTC
           additionalProperties:
             type: string
           description: "Settings of the session in which the statements run, such\
             \ as timezone or search_path."
+          examples:
+          - timezone: UTC
         idempotency_key:
           type: string
           maxLength: 255
           description: The same as the header Idempotency-Key.
         database:
           type: string
+          description: "The database in which the statements run. If missing: omnisql."
           examples:
           - omnisql
-          description: "The database in which the statements run. If missing: omnisql."
     SqlResponse:
-      type: object
       description: "All statements succeeded. Writes are decided, and applied at the\
         \ node that answers."
+      type: object
       properties:
         outcome:
           $ref: "#/components/schemas/Outcome"
@@ -510,17 +510,17 @@ components:
             determine it.
     Statement:
       type: object
+      description: One statement and the values of its parameters.
       required:
       - sql
-      description: One statement and the values of its parameters.
       properties:
         sql:
           type: string
         parameters:
-          type: array
-          items: {}
           description: "Values of $1, $2, ...: null, true, false, numbers and strings;\
             \ arrays and objects are given as JSON text."
+          type: array
+          items: {}
     Versions:
       type: object
       properties:
@@ -1137,8 +1137,8 @@ paths:
           \ same key, at any node, it is executed only once and returns its first\
           \ result. A key is valid for a day. Reads ignore it."
         schema:
-          type: string
           maxLength: 255
+          type: string
         name: Idempotency-Key
         in: header
       - description: "The same as read_level: local, leader or linearizable."
