@@ -302,6 +302,14 @@ class UnauthenticatedClientsIT {
     }
 
     @Test
+    void proxyMayKeepItsHostNameForSqlAndTheAdminApi() throws IOException {
+        TestNode node = cluster.node(1);
+        assertThat(statusLine(node.httpPort(), "db.example", "/v1/sql")).contains(" 405 ");
+        assertThat(statusLine(node.adminPort(), "db.example", "/admin/v1/membership"))
+                .contains(" 401 ");
+    }
+
+    @Test
     void adminApiRequiresATokenOnLoopback() throws IOException {
         TestNode node = cluster.node(1);
 
