@@ -552,6 +552,8 @@ class FailsClosedIT {
             for (int run = 0; run < 8; run++) { // Beyond the first run with a kept plan.
                 assertThat(outcomeOf(early, 150)).isEqualTo(outcome);
             }
+        } finally {
+            assertOutcome("DELETE FROM shift WHERE key = 250; SELECT count(*) FROM shift", "2");
         }
     }
 
@@ -676,8 +678,13 @@ class FailsClosedIT {
         String move =
                 "CALL omnisql.move_range('parcel', 150, 1); SELECT key FROM journey WHERE key = 150 AND relid = 'parcel'::regclass";
 
-        assertOutcome("CALL omnisql.move_range('parcel', 150, 1)", "0A000");
-        assertOutcome("ALTER TABLE journey ALTER relid TYPE regclass; " + move, "150");
+        try {
+            assertOutcome("CALL omnisql.move_range('parcel', 150, 1)", "0A000");
+            assertOutcome("ALTER TABLE journey ALTER relid TYPE regclass; " + move, "150");
+        } finally {
+            // Other tests set omnisql.shard_key without a table, so all tables must have the same ranges.
+            assertOutcome("DROP TABLE parcel, journey", "0");
+        }
     }
 
     @ParameterizedTest
