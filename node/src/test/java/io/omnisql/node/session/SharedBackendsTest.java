@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.ClientMessage.Describe;
@@ -15,6 +16,7 @@ import io.omnisql.node.session.ClientMessage.Target;
 import io.omnisql.postgres.protocol.ErrorFields;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -458,9 +460,14 @@ class SharedBackendsTest {
         assertThat(other.value("SELECT first_time() = now()")).isEqualTo("t");
     }
 
+    private static void assumeEscapesCanBeTurnedOn() {
+        assumeTrue(PostgresPrograms.VERSION.major() < 19, "PostgreSQL 19 has only standard strings");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"SET", "BEGIN; SET LOCAL"})
     void functionIsNotCompiledWithAnotherClientsEscapes(String set) throws IOException {
+        assumeEscapesCanBeTurnedOn();
         WireClient other = open(LEADER);
         WireClient first = open(LEADER);
         first.run(set + " standard_conforming_strings = off");
@@ -472,6 +479,7 @@ class SharedBackendsTest {
 
     @Test
     void functionIsNotCompiledWithTheEscapesThatAClientHasBroughtAlong() throws IOException {
+        assumeEscapesCanBeTurnedOn();
         WireClient other = open(LEADER);
         WireClient first = open(LEADER);
         first.run("SET standard_conforming_strings = off");
@@ -483,6 +491,7 @@ class SharedBackendsTest {
 
     @Test
     void functionIsNotCompiledWithTheEscapesThatAClientHasTurnedOff() throws IOException {
+        assumeEscapesCanBeTurnedOn();
         WireClient other = open(LEADER, "standard_conforming_strings=off");
         other.run("SET standard_conforming_strings = on");
         assertThat(open(LEADER, "standard_conforming_strings=off").query("SELECT escaped()"))
@@ -671,6 +680,7 @@ class SharedBackendsTest {
         client.exchange(new Parse("mine", "TABLE item", List.of()), new Describe(Target.STATEMENT, "mine"), SYNC);
         client.exchange(new Parse("last", "SELECT 1", List.of()), SYNC);
         client.run("COMMIT");
+        String reported = PostgresPrograms.VERSION.major() < 18 ? "" : "S[search_path \"$user\", public] ";
 
         for (int i = 0; i < 2; i++) {
             other.run("SELECT 1");
@@ -678,7 +688,7 @@ class SharedBackendsTest {
             assertThat(client.exchange(bind("last"), EXECUTE, SYNC)).isEqualTo("2 D[1] C[SELECT 1] Z[T]");
             assertThat(client.exchange(bind("mine"), EXECUTE, SYNC)).isEqualTo("2 D[7] C[SELECT 1] Z[T]");
             assertThat(client.query("EXECUTE named")).isEqualTo("T D[7] C[SELECT 1] Z[T]");
-            assertThat(client.query("COMMIT")).isEqualTo("C[COMMIT] Z[I]");
+            assertThat(client.query("COMMIT")).isEqualTo("C[COMMIT] " + reported + "Z[I]");
         }
     }
 
