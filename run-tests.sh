@@ -112,7 +112,7 @@ case "$what" in
 esac
 
 find_jdk25
-command -v mvn >/dev/null || { echo "run-tests.sh: Maven 3.10 or newer is needed" >&2; exit 1; }
+check_maven
 cd "$root"
 commit=$(git log -1 --format=%H -- . ':!*.md' 2>/dev/null || echo 0)
 

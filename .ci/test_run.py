@@ -63,10 +63,21 @@ class KubernetesStageTest(ScriptTest):
         self.assertIn("tests on trial", self.output)
 
 
+class MavenVersionTest(ScriptTest):
+    def test_an_older_maven_is_refused_before_it_builds(self):
+        (self.root / "pom.xml").touch()
+        for version in ("3.8.7", "3.9.16"):
+            self.program("bin/mvn", f"echo Apache Maven {version}")
+            for command in (["./run-tests.sh"], ["scripts/build.sh", "node"]):
+                with self.subTest(version=version, command=command):
+                    self.assertEqual(1, self.call(*command))
+                    self.assertIn(f"Maven 3.10 or newer is needed, but mvn is {version}", self.output)
+
+
 class NamedClassesTest(ScriptTest):
     def setUp(self):
         super().setUp()
-        self.program("bin/mvn", "mkdir -p node/target/failsafe-reports; touch node/target/failsafe-reports/TEST-a.DamageIT.xml")
+        self.program("bin/mvn", "echo Apache Maven 3.10.0; mkdir -p node/target/failsafe-reports; touch node/target/failsafe-reports/TEST-a.DamageIT.xml")
 
     def test_a_name_that_selects_nothing_fails(self):
         for option in ("-Dit.test=DamageIT,OtherIT", "-Dit.test=OtherIT#one", "-Dtest=OtherIT"):

@@ -59,7 +59,7 @@ done
 [ -n "$what" ] || exit 0
 
 find_java
-command -v mvn >/dev/null || { echo "Maven 3.10 or newer is needed to build $what" >&2 && exit 1; }
+check_maven
 echo "Building $what (the first time downloads the libraries) ..." >&2
 log=$(mktemp)
 # Quarkus downloads with the threads of the common pool, which has only one on a machine with two cores.

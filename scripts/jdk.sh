@@ -45,6 +45,16 @@ find_jdk25() {
   exit 1
 }
 
+# Ends the script without Maven 3.10 or newer. The POM checks that too, but an older Maven may fail before, with a plugin's message.
+check_maven() {
+  local version
+  command -v mvn >/dev/null || { echo "Maven 3.10 or newer is needed, and mvn is not on the PATH." >&2 && exit 1; }
+  version=$(mvn -B --version | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p')
+  printf '3.10\n%s\n' "$version" | sort -CV && return
+  echo "Maven 3.10 or newer is needed, but mvn is $version. scripts/fetch-maven.sh FOLDER installs one; then put FOLDER/bin first on the PATH." >&2
+  exit 1
+}
+
 # Ends the script if Java, Quarkus or Maven would misread the path of the checkout $1.
 check_checkout() {
   case "$(realpath "$1")/" in
