@@ -9,7 +9,8 @@ from django.db import migrations
 
 def fill(apps: Apps, _editor: object) -> None:
     plans = [apps.get_model("tracker.Plan").objects.create(name=name, price=price) for name, price in [("free", 0), ("team", "9.50"), ("legacy", 5)]]
-    users = [apps.get_model("auth.User").objects.create(username=name) for name in ["ada", "bob", "eve"]]
+    joined = datetime(2020, 1, 1, microsecond=500, tzinfo=UTC)  # A dump loses this fraction.
+    users = [apps.get_model("auth.User").objects.create(username=name, date_joined=joined) for name in ["ada", "bob", "eve"]]
     for number in range(1, 7):
         tenant = plans[number % 3].tenant_set.create(name=f"tenant {number}")
         tenant.members.set(users[number % 3 :])

@@ -5,6 +5,7 @@ import json
 import traceback
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from difflib import unified_diff
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -197,12 +198,13 @@ def delete() -> Results:
     yield from all_tasks()
 
 
-def dump(file: Path) -> object:
+def dump(file: Path) -> list[str]:
     call_command("dumpdata", "auth.User", "tracker", natural_foreign=True, output=str(file))
-    rows = json.loads(file.read_text())
+    # Django cuts times to milliseconds. So 500 microseconds are .000 in the first dump, and no fraction in the second.
+    rows = json.loads(file.read_text().replace('.000Z"', 'Z"'))
     for row in rows:
         row["fields"].get("members", []).sort()  # Django reads them in no order.
-    return rows
+    return [json.dumps(row, sort_keys=True) for row in rows]
 
 
 @step
@@ -213,7 +215,8 @@ def dumpdata_and_loaddata() -> Results:
         call_command("flush", interactive=False)
         yield Task.objects.count()
         call_command("loaddata", file)
-        assert dump(file) == before, "the second dump differs"
+        after = dump(file)
+        assert after == before, "\n".join(unified_diff(before, after, "the first dump", "the second dump", n=0, lineterm=""))
     for project in Project.objects.filter(name="app"):
         Task.objects.create(tenant_id=project.tenant_id, project=project, title="after the import")
     yield Task.objects.aggregate(rows=Count("id"), ids=Count("id", distinct=True))
