@@ -2,6 +2,8 @@ package io.omnisql.node.replication.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.replication.role.Step;
+import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.simulation.SimulatedLog;
 import java.util.Objects;
 import java.util.stream.LongStream;
@@ -28,10 +30,7 @@ class ReplicationSimulationTest {
         cluster.nodes.forEach(cluster::start);
         clients.start();
         cluster.scheduler.pass(5_000);
-        NodeProcess leader = cluster.processes().stream()
-                .filter(each -> each.database.primary() != null)
-                .findFirst()
-                .orElseThrow();
+        NodeProcess leader = leaderOf(cluster);
         assertThat(cluster.scheduler.await(
                         5_000,
                         () -> cluster.processes().stream()
@@ -51,6 +50,38 @@ class ReplicationSimulationTest {
         assertThat(folder.last).isSameAs(known);
         cluster.healLinks();
         new LivenessChecker(cluster, clients).run();
+    }
+
+    @Test
+    void clusterRecoversIfAStandbyBeginsToRejectWalDuringItsPromotion() {
+        var cluster = new Cluster(new Scenario(1, 3, 0, true, false, 1_000, 0, 0, 0, 0, 0, 3, 10));
+        var clients = new Clients(cluster);
+        cluster.nodes.forEach(cluster::start);
+        clients.start();
+        cluster.scheduler.pass(5_000);
+        NodeProcess leader = leaderOf(cluster);
+        NodeId successor = leader.log.successor(null).orElseThrow();
+        NodeProcess promoted = Objects.requireNonNull(cluster.node(successor).process);
+
+        leader.machine.handOver(successor);
+        for (int millis = 0; millis < 5_000 && !promoted.steps.contains(Step.PROMOTION_RECORDED); millis++) {
+            cluster.scheduler.pass(1); // The promotion may take less than one pause of await.
+        }
+        assertThat(promoted.steps).contains(Step.PROMOTION_RECORDED);
+        Folder folder = Objects.requireNonNull(promoted.node.folder);
+        assertThat(promoted.database.primary()).isNull();
+        assertThat(folder.unfinished).isNull();
+        folder.isDamaged = true;
+        folder.rejectsWal = true;
+
+        new LivenessChecker(cluster, clients).run();
+    }
+
+    private static NodeProcess leaderOf(Cluster cluster) {
+        return cluster.processes().stream()
+                .filter(each -> each.database.primary() != null)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test

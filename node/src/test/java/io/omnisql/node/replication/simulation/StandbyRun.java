@@ -45,12 +45,15 @@ final class StandbyRun implements PostgresRun {
 
     @Override
     public void advance() {
-        if (folder.unfinished != null || folder.isDamaged) {
+        if (folder.unfinished != null) {
             return;
         }
         if (isPromoting && cluster.random.nextBoolean()) {
             chooseTimeline();
             return;
+        }
+        if (folder.isDamaged) {
+            return; // PostgreSQL checks for a promotion after each rejected record, so only the replay stops.
         }
         LogPoint source = process.log.progress().durable().point();
         boolean isDelayed = isSlow && cluster.faults.strikes(0.95);

@@ -65,8 +65,9 @@ class ForkedStandbyTest {
         assertThat(segment).endsWith(new byte[Lsn.SEGMENT_BYTES - (int) (end.position() % Lsn.SEGMENT_BYTES)]);
     }
 
+    /** The simulator's model of a standby relies on the promotion. */
     @Test
-    void standbyThatHasReplayedItRejectsTheLog() throws IOException {
+    void standbyThatHasReplayedItRejectsTheLogButCanBePromoted() throws IOException {
         var progress = new WalProgress(TestPostgres.VERSION, log, WalProgress.Events.NONE);
         var rejected = new RejectedWal();
         try (var source = WalSource.start(server, progress, (_, _, _) -> List.of(), _ -> {})) {
@@ -75,6 +76,9 @@ class ForkedStandbyTest {
             await().atMost(SOON)
                     .until(() ->
                             rejected.isProven(source.replayed(), server.log().walRetries(), System.nanoTime()));
+
+            server.promote();
+            await().atMost(SOON).until(() -> server.files().control().isInProduction());
         }
     }
 
