@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.omnisql</groupId>
   <artifactId>omnisql</artifactId>
-  <version>0.2.0-SNAPSHOT</version>
+  <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>OmniSQL</name>
   <description>A distributed SQL database: a PostgreSQL on every node, and one OmniPaxos log that carries its WAL.</description>

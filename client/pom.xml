@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.omnisql</groupId>
     <artifactId>omnisql</artifactId>
-    <version>0.2.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>omnisql-client</artifactId>
   <name>OmniSQL :: Client</name>

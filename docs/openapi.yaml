@@ -1623,4 +1623,4 @@ paths:
 # END admin API
 info:
   title: OmniSQL node
-  version: 0.2.0
+  version: 0.3.0

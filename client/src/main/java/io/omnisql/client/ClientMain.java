@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "omnisql-client",
         mixinStandardHelpOptions = true,
-        version = "omnisql-client 0.2.0",
+        version = "omnisql-client 0.3.0",
         description = "Generates load on an OmniSQL cluster, checks its consistency and plots the results.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
