@@ -150,6 +150,8 @@ record ServerSettings(
         values.put("restart_after_crash", "off");
         values.put("allow_alter_system", "off");
         values.put("jit", "off");
+        // An installed 19 would choose lz4, which the embedded binaries cannot read.
+        values.put("default_toast_compression", "pglz");
         values.put("timezone", "UTC");
         values.put("log_timezone", "UTC");
         values.put("datestyle", "ISO, MDY");
