@@ -651,6 +651,7 @@ components:
         oldProgramsFolder: {type: string, description: "The current version's programs for pg_upgrade; the leader's own by default."}
         checkOnly: {type: boolean}
         consumerTimeoutSeconds: {type: integer, minimum: 1, maximum: 3600, default: 30}
+        keepLexemes: {type: boolean, description: Upgrades although some columns keep the lexemes of the old version.}
     RollbackRequest:
       type: object
       properties:

@@ -55,6 +55,11 @@ final class UpgradeCommand implements Runnable {
     @Nullable
     Integer consumerSeconds;
 
+    @Option(
+            names = "--keep-lexemes",
+            description = "Upgrade although you must compute columns for text search again afterwards.")
+    boolean keepsLexemes;
+
     UpgradeCommand(Invocation invocation) {
         this.invocation = invocation;
     }
@@ -64,8 +69,9 @@ final class UpgradeCommand implements Runnable {
         if (version == null) {
             throw new Failure(ExitCode.USAGE, "Name the new version with --to");
         }
-        var request =
-                new UpgradeRequest(version, absolute(programs), absolute(oldPrograms), isCheckOnly, consumerSeconds);
+        var request = new UpgradeRequest(
+                        version, absolute(programs), absolute(oldPrograms), isCheckOnly, consumerSeconds, null)
+                .keepingLexemes(keepsLexemes);
         if (!isCheckOnly) {
             invocation.cluster().checkVersionIsUnmanaged();
         }

@@ -45,7 +45,8 @@ record ClusterCheck(Attempt attempt, boolean isCheckOnly, UpgradeStatus.Phase ph
                 node.self(),
                 new Installation(version, programs),
                 oldPrograms,
-                seconds);
+                seconds,
+                Boolean.TRUE.equals(request.keepLexemes()));
         return new ClusterCheck(
                 attempt, Boolean.TRUE.equals(request.checkOnly()), UpgradeStatus.Phase.CHECKING, List.of());
     }

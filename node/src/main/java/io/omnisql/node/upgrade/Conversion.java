@@ -58,7 +58,11 @@ record Conversion(UpgradeHost host, MemberState state) {
             upgrade.undoLink();
             Maintenance.run(old, () -> {
                 saveSlots(old);
-                DurableFile.write(ownersFile(), Json.write(new Schemas(old, Maintenance.STEP_MAX).prepare()));
+                DurableFile.write(
+                        ownersFile(),
+                        Json.write(state.attempt()
+                                .schemas(old, Maintenance.STEP_MAX)
+                                .prepare()));
                 old.queries().execute("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
                 old.queries().execute("DROP SCHEMA IF EXISTS pg_omnisql_slots CASCADE");
                 Maintenance.inAllDatabases(old, RENAME.formatted(KEY_SCHEMA, temporarySchema()));
@@ -101,7 +105,8 @@ record Conversion(UpgradeHost host, MemberState state) {
         try (PostgresServer next = host.openNext(state.attempt().target(), Maintenance.PARAMETERS)) {
             Maintenance.run(next, () -> {
                 Maintenance.inAllDatabases(next, RENAME.formatted(temporarySchema(), KEY_SCHEMA));
-                List<String> warnings = new Schemas(next, Maintenance.STEP_MAX).complete(owners);
+                List<String> warnings =
+                        state.attempt().schemas(next, Maintenance.STEP_MAX).complete(owners);
                 warnings.forEach(text -> LOG.warnf("The major upgrade leaves work to do: detail=%s", text));
                 new UpgradeFolder(host.folder()).keepWarnings(warnings);
                 for (ClientSlot slot : slots) {

@@ -1,9 +1,11 @@
 package io.omnisql.node.upgrade;
 
+import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.node.replication.engine.Replicator;
 import io.omnisql.node.upgrade.schema.Schemas;
 import io.omnisql.postgres.jdbc.JdbcSession;
 import io.omnisql.postgres.server.Folders;
+import io.omnisql.postgres.server.Internals;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PgUpgrade;
 import io.omnisql.postgres.server.PostgresServer;
@@ -104,17 +106,18 @@ final class MemberCheck {
 
     private Result run(Attempt attempt) {
         List<String> problems = new ArrayList<>();
-        List<String> warnings = List.of();
+        List<String> warnings = new ArrayList<>();
         try {
             PostgresServer own = workingServer();
             host.objectionTo(attempt.target().version()).ifPresent(problems::add);
             long rebuiltBytes = 0;
             if (attempt.source() == host.self()) {
-                var schemas = new Schemas(own, CATALOG_QUERY_MAX);
+                Schemas schemas = attempt.schemas(own, CATALOG_QUERY_MAX);
                 problems.addAll(obstacles(own));
                 checkIdleSlots(own, problems);
                 problems.addAll(schemas.obstacles());
-                warnings = schemas.forecast();
+                warnings.addAll(lockWarnings(own, attempt.target().version()));
+                warnings.addAll(schemas.forecast());
                 rebuiltBytes = schemas.rebuiltBytes();
             }
             checkSpace(own, rebuiltBytes, problems);
@@ -128,7 +131,17 @@ final class MemberCheck {
                 .limit(PROBLEMS_MAX)
                 .map(text -> text.substring(0, Math.min(text.length(), PROBLEM_CHARS_MAX)))
                 .toList();
-        return new Result(shown, warnings);
+        return new Result(shown, List.copyOf(warnings));
+    }
+
+    /** A version with a higher default needs that much more for the same number of locks. */
+    static List<String> lockWarnings(PostgresServer own, PostgresVersion target) {
+        int factor = Internals.of(target).locksPerTransaction()
+                / Internals.of(own.version()).locksPerTransaction();
+        return factor > 1 && own.parameters().containsKey("max_locks_per_transaction")
+                ? List.of("PostgreSQL " + target + " has room for fewer locks with the same max_locks_per_transaction."
+                        + " Multiply your value by " + factor + " before the upgrade")
+                : List.of();
     }
 
     private PostgresServer workingServer() throws IOException {

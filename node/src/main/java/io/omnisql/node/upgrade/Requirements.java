@@ -9,12 +9,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the databases need of an installation: extensions, libraries, options of columns, and the versions of their collations. */
+/**
+ * What the databases need of an installation: extensions, libraries, options of columns, settings, and the versions of their collations.
+ *
+ * @param settings each stored {@code name = value}, with the description of one of its places
+ */
 record Requirements(
-        Set<String> extensions, Set<String> libraries, Set<String> columnOptions, Set<Collation> collations) {
+        Set<String> extensions,
+        Set<String> libraries,
+        Set<String> columnOptions,
+        Map<String, String> settings,
+        Set<Collation> collations) {
     private static final Duration QUERY_MAX = Duration.ofMinutes(10);
 
     private static final String LIBRARIES = """
@@ -24,6 +34,15 @@ record Requirements(
     private static final String COLUMN_OPTIONS = """
             SELECT format('%I = %L', option_name, min(option_value)) FROM pg_attribute, pg_options_to_table(attoptions)
              WHERE attrelid >= 16384 AND NOT attisdropped GROUP BY option_name""";
+
+    private static final String SETTINGS = """
+            SELECT format('%I = %L', option_name, option_value), format('the setting %s of %s', option_name, min(place)) FROM (
+                SELECT setconfig, coalesce(nullif(concat_ws(' in ', 'the role ' || rolname, 'the database ' || datname), ''), 'all roles')
+                  FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase
+                UNION ALL
+                SELECT proconfig, format('the function %s in the database %s', oid::regprocedure, current_database())
+                  FROM pg_proc WHERE oid >= 16384 AND proconfig IS NOT NULL AND NOT pg_is_other_temp_schema(pronamespace)
+            ) AS stored (options, place), pg_options_to_table(options) GROUP BY option_name, option_value""";
 
     private static final String COLLATIONS = """
             SELECT format('provider = %s, locale = %L', CASE provider WHEN 'i' THEN 'icu' ELSE 'libc' END, locale), version FROM (
@@ -40,12 +59,15 @@ record Requirements(
 
     /** Reads them from a primary or a standby. */
     static Requirements of(PostgresServer server) throws IOException {
-        var found = new Requirements(new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), new LinkedHashSet<>());
+        var found = new Requirements(
+                new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), new TreeMap<>(), new LinkedHashSet<>());
         for (String database : server.queries().databases()) {
             try (JdbcSession session = server.queries().open(database, QUERY_MAX)) {
                 found.extensions.addAll(session.list("SELECT extname FROM pg_extension", row -> row.getString(1)));
                 found.libraries.addAll(session.list(LIBRARIES, row -> row.getString(1)));
                 found.columnOptions.addAll(session.list(COLUMN_OPTIONS, row -> row.getString(1)));
+                session.list(SETTINGS, row -> Map.entry(row.getString(1), row.getString(2)))
+                        .forEach(setting -> found.settings.putIfAbsent(setting.getKey(), setting.getValue()));
                 found.collations.addAll(
                         session.list(COLLATIONS, row -> new Collation(row.getString(1), row.getString(2))));
             }
@@ -61,6 +83,7 @@ record Requirements(
             extensions.stream()
                     .filter(name -> !available.contains(name))
                     .forEach(name -> missing.add("lacks the extension " + name));
+            missing.addAll(refusedSettings(session)); // As in pg_upgrade, no library has reserved its prefix yet.
             for (String library : libraries) {
                 try {
                     session.execute("LOAD " + library);
@@ -81,6 +104,21 @@ record Requirements(
         return missing.stream()
                 .map(text -> "PostgreSQL " + next.version() + " " + text)
                 .toList();
+    }
+
+    /** pg_upgrade stores them again, but its check does not try that. A value may name an object that the empty server lacks. */
+    private List<String> refusedSettings(JdbcSession session) throws IOException {
+        List<String> refused = new ArrayList<>();
+        session.execute("CREATE ROLE probe");
+        for (Map.Entry<String, String> setting : settings.entrySet()) {
+            try {
+                session.execute("ALTER ROLE probe RESET ALL; ALTER ROLE probe SET " + setting.getKey());
+            } catch (PostgresError e) {
+                refused.add("refuses " + setting.getValue() + ": " + e.error().message() + ". Reset it");
+            }
+        }
+        session.execute("DROP ROLE probe");
+        return refused;
     }
 
     /** A minor release can add an option, as 17.12 has one that 18.6 lacks. {@code pg_upgrade --check} does not notice that. */

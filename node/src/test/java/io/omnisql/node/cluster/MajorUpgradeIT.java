@@ -115,7 +115,8 @@ class MajorUpgradeIT {
         memberAfter(leader).assertRefused(admin -> admin.upgrade(UpgradeRequest.to(18)), "not_leader");
         leader.assertRefused(admin -> admin.upgrade(UpgradeRequest.to(17)), "upgrade_refused");
         leader.assertRefused(admin -> admin.upgrade(UpgradeRequest.to(99)), "bad_request");
-        leader.assertRefused(admin -> admin.upgrade(new UpgradeRequest(18, "bin", null, null, null)), "bad_request");
+        leader.assertRefused(
+                admin -> admin.upgrade(new UpgradeRequest(18, "bin", null, null, null, null)), "bad_request");
         leader.assertRefused(admin -> admin.rollBackUpgrade(true), "not_reversible");
         try (Connection session = leader.node().connect("leader")) {
             cluster.execute(
@@ -125,11 +126,12 @@ class MajorUpgradeIT {
                     INSERT,
                     "PREPARE TRANSACTION 'open'");
             leader.admin()
-                    .upgrade(new UpgradeRequest(18, folder.resolve("nothing").toString(), null, null, null));
+                    .upgrade(new UpgradeRequest(18, folder.resolve("nothing").toString(), null, null, null, null));
             String problems = leader.awaitEnd(Phase.REFUSED);
             cluster.execute("ROLLBACK PREPARED 'open'", "SELECT pg_drop_replication_slot('unread')");
             assertThat(problems)
-                    .contains("'open' is prepared", "slot unread has not confirmed", "PostgreSQL 18 is not installed");
+                    .contains("'open' is prepared", "slot unread has not confirmed", "PostgreSQL 18 is not installed")
+                    .contains("--keep-lexemes", "public.page.words");
 
             cluster.execute("CREATE TABLE unfit (routine regproc)");
             memberAfter(leader).node().kill();

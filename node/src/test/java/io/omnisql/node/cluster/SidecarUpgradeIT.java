@@ -105,7 +105,7 @@ class SidecarUpgradeIT {
                     .logical()
                     .withSlotName("slow")
                     .start();
-            client.admin().upgrade(new UpgradeRequest(18, null, null, null, 1));
+            client.admin().upgrade(new UpgradeRequest(18, null, null, null, 1, null));
 
             assertThat(client.awaitEnd(Phase.ROLLED_BACK)).contains("slot slow has not confirmed");
         }

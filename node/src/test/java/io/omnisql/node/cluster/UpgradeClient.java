@@ -37,7 +37,7 @@ record UpgradeClient(TestNode node) {
 
     /** Returns the number that the attempt gets if it passes its checks. */
     long begin() {
-        return admin().upgrade(new UpgradeRequest(18, nextPrograms(), null, null, null))
+        return admin().upgrade(new UpgradeRequest(18, nextPrograms(), null, null, null, true))
                         .attempt()
                 + 1;
     }

@@ -66,6 +66,33 @@ class ConversionTest {
             RESET ROLE; ALTER DATABASE postgres SET TimeZone = 'Asia/Tokyo'; ALTER ROLE app SET DateStyle = German;
             ALTER DATABASE postgres SET default_text_search_config = 'public.dropped'""";
 
+    /** The German stem of "System" is "syst" in 17, and "system" in 18. */
+    private static final String STEMS = """
+            CREATE FUNCTION stem(text) RETURNS text IMMUTABLE LANGUAGE sql AS $$ SELECT (ts_lexize('german_stem', $1))[1] $$;
+            CREATE FUNCTION escape() RETURNS text LANGUAGE plpgsql AS $$ BEGIN
+                BEGIN RESET ROLE; EXCEPTION WHEN insufficient_privilege THEN NULL; END;
+                RETURN current_user;
+            END $$;
+            CREATE FUNCTION signed(text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN RETURN escape() || ':' || stem($1); END $$;
+            CREATE FUNCTION forbid() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'a trigger has fired'; END $$;
+            CREATE TABLE article (id int, title text, words tsvector GENERATED ALWAYS AS (to_tsvector('german', title)) STORED)
+                PARTITION BY HASH (id);
+            CREATE TABLE article_0 PARTITION OF article FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+            CREATE TABLE article_1 PARTITION OF article FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+            INSERT INTO article SELECT generate_series(1, 10), 'Ein neues System';
+            CREATE INDEX ON article USING gin (words);
+            CREATE INDEX ON article USING gin (to_tsvector('german', title));
+            CREATE VIEW headline AS SELECT words FROM article;
+            CREATE TRIGGER forbid BEFORE UPDATE ON article FOR EACH ROW EXECUTE FUNCTION forbid();
+            CREATE TABLE hidden (word text, signed text GENERATED ALWAYS AS (signed(word)) STORED);
+            CREATE TABLE unchanged (word text, folded text GENERATED ALWAYS AS (stem(word)) STORED);
+            INSERT INTO unchanged VALUES ('Wetter');
+            INSERT INTO hidden VALUES ('System');
+            SET ROLE app;
+            ALTER TABLE hidden ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY""";
+
+    private static final String FILE = "SELECT pg_relation_filenode('public.unchanged')";
+
     private static final String FUNCTIONS =
             "SELECT pg_get_functiondef(oid) FROM pg_proc WHERE proowner = 'app'::regrole ORDER BY proname";
 
@@ -77,7 +104,7 @@ class ConversionTest {
         String next = System.getenv().getOrDefault("OMNISQL_TEST_POSTGRES_NEXT_PROGRAMS", "");
         assumeTrue(Files.exists(Path.of(next, "pg_upgrade")), "SKIPPED: this test needs a complete PostgreSQL 18");
         var former = new Installation(PostgresVersion.V17, PostgresPrograms.path(""));
-        Attempt attempt = OneMember.attempt(new Installation(PostgresVersion.V18, next));
+        Attempt attempt = OneMember.attempt(new Installation(PostgresVersion.V18, next), true);
         state = new MemberState(attempt, former, Stage.CONVERTING, Vote.NONE, 1, null, false, null);
         host = new OneMember(folder, Map.of("max_replication_slots", "12", "fsync", "off"));
         Files.createDirectories(folder.resolve("postgresql/previous"));
@@ -101,7 +128,12 @@ class ConversionTest {
     }
 
     private static List<String> query(PostgresServer server, String... statements) throws IOException {
-        try (JdbcSession session = server.queries().open(DATABASE, TIMEOUT)) {
+        return queryIn(server, DATABASE, statements);
+    }
+
+    private static List<String> queryIn(PostgresServer server, String database, String... statements)
+            throws IOException {
+        try (JdbcSession session = server.queries().open(database, TIMEOUT)) {
             List<String> rows = List.of();
             for (String statement : statements) {
                 rows = session.list(statement, row -> row.getString(1));
@@ -115,12 +147,20 @@ class ConversionTest {
         var functions = new ArrayList<String>();
         inOldData(FIRST_ROLE + APPLICATION + WITH_SETTINGS, old -> {
             functions.addAll(query(old, FUNCTIONS));
-            var schemas = new Schemas(old, TIMEOUT);
+            Schemas schemas = state.attempt().schemas(old, TIMEOUT);
             assertThat(schemas.obstacles()).isEmpty();
             assertThat(schemas.forecast())
                     .map(text -> text.replaceFirst("database postgres: the \\w+ public.(\\S+) .*", "$1"))
                     .containsExactly(
-                            "city.stored", "by_path", "by_rate", "by_trigram", "by_word", "by_wrapper", "by_zone");
+                            "city.stored",
+                            "city.fee",
+                            "by_case",
+                            "by_path",
+                            "by_rate",
+                            "by_trigram",
+                            "by_word",
+                            "by_wrapper",
+                            "by_zone");
         });
 
         var conversion = new Conversion(host, state);
@@ -161,6 +201,63 @@ class ConversionTest {
     }
 
     @Test
+    void ownersComputeIndexesAndGeneratedColumnsAgainWithTheCLibraryToo() throws IOException {
+        var file = new ArrayList<String>();
+        inOldData("CREATE DATABASE news TEMPLATE template0 LOCALE_PROVIDER libc LOCALE 'C'", old -> {
+            queryIn(old, "news", FIRST_ROLE.replace("postgres", "news") + STEMS);
+            file.addAll(queryIn(old, "news", FILE));
+            assertThat(new Schemas(old, TIMEOUT, false).obstacles()).isEmpty();
+        });
+
+        var conversion = new Conversion(host, state);
+        conversion.link();
+        conversion.complete();
+
+        assertThat(new UpgradeFolder(host.folder()).warnings()).isEmpty();
+        try (PostgresServer next = host.openNext(state.attempt().target(), Maintenance.PARAMETERS)) {
+            Maintenance.run(next, () -> {
+                for (String words : List.of("words", "to_tsvector('german', title)")) {
+                    String search = "SELECT count(*) FROM public.article WHERE %s @@ to_tsquery('german', 'System')";
+                    assertThat(queryIn(next, "news", "SET enable_seqscan = off", search.formatted(words)))
+                            .containsExactly("10");
+                }
+                assertThat(queryIn(next, "news", "SELECT signed FROM public.hidden"))
+                        .containsExactly("app:system");
+                assertThat(queryIn(next, "news", FILE)).isEqualTo(file);
+                assertThat(queryIn(next, "news", "SELECT matviewname FROM pg_matviews"))
+                        .isEmpty();
+            });
+        }
+    }
+
+    @Test
+    void storedLexemesNeedAChoiceAndAMisplacedRowFailsTheConversion() throws IOException {
+        String objects = """
+                CREATE TYPE search AS (wanted tsquery[]);
+                CREATE TABLE saved (search search);
+                CREATE MATERIALIZED VIEW digest AS SELECT to_tsvector('german', 'System') AS words;
+                CREATE TABLE part (title text, words tsvector GENERATED ALWAYS AS (to_tsvector('german', title)) STORED);
+                CREATE TABLE whole (part part);
+                CREATE TABLE word (word text) PARTITION BY LIST (((ts_lexize('german_stem', word))[1]));
+                CREATE TABLE word_syst PARTITION OF word FOR VALUES IN ('syst');
+                INSERT INTO word VALUES ('System')""";
+        inOldData(FIRST_ROLE + objects, old -> {
+            var undecided = new Schemas(old, TIMEOUT, false);
+            assertThat(undecided.obstacles())
+                    .singleElement()
+                    .asString()
+                    .contains("--keep-lexemes")
+                    .endsWith("public.digest.words, public.saved.search, public.whole.part, public.part.words");
+            assertThatThrownBy(undecided::prepare).hasMessageContaining("--keep-lexemes");
+        });
+
+        var conversion = new Conversion(host, state);
+        conversion.link();
+
+        assertThatThrownBy(conversion::complete).hasMessageContainingAll("word_syst", "belongs to another partition");
+    }
+
+    @Test
     void codeThatTheSuperuserWouldRunIsRefused() throws IOException {
         String objects = """
                 CREATE DOMAIN rated AS int CONSTRAINT own CHECK (rate(VALUE) > 0);
@@ -170,7 +267,7 @@ class ConversionTest {
                 CREATE INDEX inlined ON foreseen (twice(n));
                 CREATE TABLE unforeseen (n int, fee int GENERATED ALWAYS AS (n * rate(1 + 1)) STORED)""";
         inOldData(FIRST_ROLE + objects, old -> {
-            var schemas = new Schemas(old, TIMEOUT);
+            Schemas schemas = state.attempt().schemas(old, TIMEOUT);
             assertThat(schemas.obstacles())
                     .satisfiesExactly(
                             text -> assertThat(text).contains("public.rate(integer)", "fee of table public.foreseen"),

@@ -31,7 +31,8 @@ class MemberStatesTest {
                 1,
                 new Installation(PostgresVersion.V18, null),
                 null,
-                1);
+                1,
+                false);
         Map<Long, MemberState> states = new HashMap<>();
         for (int i = 0; i < votes.length; i++) {
             if (!votes[i].equals("-")) {

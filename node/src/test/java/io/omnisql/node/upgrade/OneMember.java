@@ -27,8 +27,12 @@ class OneMember implements UpgradeHost {
     }
 
     static Attempt attempt(Installation target) {
+        return attempt(target, false);
+    }
+
+    static Attempt attempt(Installation target, boolean keepsLexemes) {
         var members = new ClusterMembership(1, 2, List.of(new Member(1, new UUID(0, 1), "127.0.0.1:1", 0)), 1, 1);
-        return new Attempt(UUID.randomUUID(), 1, new UUID(2, 2), members, 1, target, null, 1);
+        return new Attempt(UUID.randomUUID(), 1, new UUID(2, 2), members, 1, target, null, 1, keepsLexemes);
     }
 
     @Override

@@ -14,8 +14,9 @@ import java.util.List;
  * The steps before and after pg_upgrade in all databases of a running server. Each may be repeated.
  *
  * @param statementMax bounds each statement, also the rebuild of an index
+ * @param keepsLexemes whether the administrator accepts old values in the columns that the upgrade cannot compute again
  */
-public record Schemas(PostgresServer server, Duration statementMax) {
+public record Schemas(PostgresServer server, Duration statementMax, boolean keepsLexemes) {
     private static final int WARNINGS_MAX = 200;
 
     @FunctionalInterface
@@ -27,12 +28,19 @@ public record Schemas(PostgresServer server, Duration statementMax) {
     public List<String> obstacles() throws IOException {
         List<String> all = new ArrayList<>(findings(ShardedGroup::obstacles));
         all.addAll(findings(ClientCode::obstacles));
+        if (!keepsLexemes) {
+            all.addAll(findings(TextColumns::obstacles));
+        }
         return all;
     }
 
-    /** The indexes that the upgrade will rebuild, and the columns that it cannot compute again. Changes nothing. */
+    /** The columns that the upgrade cannot compute again, those that it can, and the indexes that it will rebuild. Changes nothing. */
     public List<String> forecast() throws IOException {
-        List<String> all = new ArrayList<>(findings(TextIndexes::warnings));
+        List<String> all = new ArrayList<>(findings(TextColumns::warnings));
+        all.addAll(findings(database -> TextColumns.computable(database).stream()
+                .map(column -> "the column " + column.name() + " (" + Math.ceilDiv(column.bytes(), 1 << 20)
+                        + " MiB with its table) is computed again while clients are disconnected")
+                .toList()));
         all.addAll(findings(database -> TextIndexes.affected(database).stream()
                 .map(index -> "the index " + index.name() + " (" + Math.ceilDiv(index.bytes(), 1 << 20)
                         + " MiB) is rebuilt while clients are disconnected")
@@ -40,11 +48,15 @@ public record Schemas(PostgresServer server, Duration statementMax) {
         return bounded(all);
     }
 
-    /** The size of those indexes. */
+    /** The size of those indexes and tables. */
     public long rebuiltBytes() throws IOException {
-        return inAll(TextIndexes::affected).stream()
+        long indexes = inAll(TextIndexes::affected).stream()
                 .mapToLong(TextIndexes.Index::bytes)
                 .sum();
+        long tables = inAll(TextColumns::computable).stream()
+                .mapToLong(TextColumns.Generated::bytes)
+                .sum();
+        return indexes + tables;
     }
 
     /** Prepares the old data, which no client may use any more. Returns what {@link #complete} needs. Throws if there is an obstacle. */
@@ -89,9 +101,11 @@ public record Schemas(PostgresServer server, Duration statementMax) {
         warnings.addAll(findings(database -> {
             ClientCode.unblock(database);
             ShardedGroup.complete(database);
+            TextPartitions.verify(database);
             TextIndexes.rebuild(database);
-            return TextIndexes.warnings(database);
+            return TextColumns.recompute(database, keepsLexemes);
         }));
+        warnings.addAll(findings(TextColumns::warnings));
         return bounded(warnings);
     }
 
