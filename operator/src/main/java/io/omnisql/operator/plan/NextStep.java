@@ -27,6 +27,7 @@ public final class NextStep {
                 PodCountPlan::podSetExists,
                 StoragePlan::storageClass,
                 PodCountPlan::hibernation,
+                RepairPlan::endedNode,
                 view -> FencePlan.next(view, fence),
                 RecoveryPlan::next,
                 view -> MigrationPlan.next(view, migration),

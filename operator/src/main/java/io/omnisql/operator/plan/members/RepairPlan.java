@@ -36,6 +36,17 @@ public final class RepairPlan {
     }
 
     /**
+     * Recreates a pod whose node the kubelet does not restart. After its own restart, that of Kubernetes 1.35.0 to 1.35.3 restarts no
+     * container next to a sidecar with a startup probe. The node is down already, so no quorum suffers.
+     */
+    public static Optional<Action> endedNode(ClusterView view) {
+        return view.pods().stream()
+                .filter(pod -> pod.missesRestart() && pod.answer() == null && !pod.terminating())
+                .findFirst()
+                .map(pod -> new DeletePod(pod, false, "the kubelet does not restart the node of " + pod.name()));
+    }
+
+    /**
      * Recreates an outdated pod that is not ready before other changes. So a corrected template always replaces a broken one, whatever
      * the number of voters. While a voter of the newest template does not start, the others keep their template, which may be the only
      * one that can read their data. {@link RolloutPlan} waits for the same voter.

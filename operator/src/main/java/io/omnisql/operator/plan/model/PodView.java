@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param since when it was deleted; else when its readiness last changed; else when it was created
  * @param answer the state that its node reported; null if the node did not answer
  * @param lacksLeader its node reaches no leader with a majority, and answers only reads at level local
+ * @param missesRestart its node has ended, and the kubelet should have restarted it by now
  */
 public record PodView(
         int ordinal,
@@ -25,9 +26,10 @@ public record PodView(
         boolean placed,
         Instant since,
         @Nullable MemberAnswer answer,
-        boolean lacksLeader) {
+        boolean lacksLeader,
+        boolean missesRestart) {
 
-    /** A pod whose node does not report a missing leader. */
+    /** A pod whose node neither reports a missing leader nor misses a restart. */
     public PodView(
             int ordinal,
             String name,
@@ -38,7 +40,7 @@ public record PodView(
             boolean placed,
             Instant since,
             @Nullable MemberAnswer answer) {
-        this(ordinal, name, uid, revision, ready, terminating, placed, since, answer, false);
+        this(ordinal, name, uid, revision, ready, terminating, placed, since, answer, false, false);
     }
 
     /** Whether Services should send clients to it. */

@@ -215,7 +215,7 @@ public final class ClusterObserver {
                 Instant.parse(set.getMetadata().getCreationTimestamp()));
     }
 
-    private static PodView pod(
+    private PodView pod(
             Names names,
             Pod pod,
             @Nullable MemberAnswer answer,
@@ -246,7 +246,8 @@ public final class ClusterObserver {
                 pod.getSpec().getNodeName() != null,
                 Instant.parse(since),
                 answer,
-                lacksLeader);
+                lacksLeader,
+                PodDiagnosis.missesRestart(pod, clock.instant()));
     }
 
     private static boolean isOutdated(Pod pod, @Nullable StatefulSet set) {

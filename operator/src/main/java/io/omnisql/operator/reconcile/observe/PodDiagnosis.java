@@ -24,6 +24,10 @@ public final class PodDiagnosis {
 
     private static final Duration START = Duration.ofMinutes(2);
     private static final Duration KILL_REPORTED = Duration.ofHours(1);
+    /** The kubelet waits 10 s before a restart, and twice as long each time, up to 5 minutes. */
+    private static final Duration BACK_OFF = Duration.ofSeconds(10);
+
+    private static final int DOUBLINGS_MAX = 5;
     private static final int LENGTH_MAX = 250;
     private static final int RESTARTS_MIN = 2;
     private static final int REFUSED_TO_START = 78;
@@ -61,6 +65,23 @@ public final class PodDiagnosis {
     static boolean lacksOnlySidecar(Pod pod) {
         return containers(pod).anyMatch(container -> container.getName().equals("node") && isReady(container))
                 && !containers(pod).allMatch(PodDiagnosis::isReady);
+    }
+
+    /** Whether the node has ended, and the kubelet has not restarted it long after its back-off. */
+    static boolean missesRestart(Pod pod, Instant now) {
+        return isExpected(pod)
+                && containers(pod)
+                        .anyMatch(container -> container.getName().equals("node") && isOverdue(container, now));
+    }
+
+    private static boolean isOverdue(ContainerStatus container, Instant now) {
+        var end = container.getState() == null ? null : container.getState().getTerminated();
+        int doublings = Math.min(Objects.requireNonNullElse(container.getRestartCount(), 0), DOUBLINGS_MAX);
+        return end != null
+                && isOlder(
+                        end.getFinishedAt(),
+                        BACK_OFF.multipliedBy(1L << doublings).plus(START),
+                        now);
     }
 
     private static boolean isReady(ContainerStatus container) {

@@ -27,7 +27,8 @@ class MissingLeaderTest {
                     true,
                     Instant.EPOCH,
                     pod.answer(),
-                    lacksLeader);
+                    lacksLeader,
+                    false);
         });
     }
 

@@ -46,6 +46,23 @@ class PodDiagnosisTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "state, 0, 60, false",
+        "state, 0, 140, true",
+        "state, 90, 400, false",
+        "state, 90, 450, true",
+        "lastState, 0, 900, false"
+    })
+    void endedNodeMissesItsRestartOnlyAfterTheBackOff(String field, int restarts, int seconds, boolean isMissed) {
+        var pod = pod("""
+                {containerStatuses: [{name: node, restartCount: %d, %s: {terminated: {exitCode: 1, finishedAt: '%s'}}}]}
+                """.formatted(restarts, field, CREATED));
+
+        assertThat(PodDiagnosis.missesRestart(pod, CREATED.plusSeconds(seconds)))
+                .isEqualTo(isMissed);
+    }
+
     @Test
     void reportsAnUnschedulablePodAfterADelay() {
         var pod = pod("""
