@@ -17,12 +17,14 @@ import io.omnisql.operator.api.OmniSqlClusterStatus.Connection;
 import io.omnisql.operator.dependent.desired.Names;
 import io.omnisql.operator.dependent.desired.Ports;
 import io.omnisql.operator.dependent.secret.ConnectionSecret;
+import io.omnisql.operator.plan.backup.RestoreStatus;
 import io.omnisql.operator.plan.model.StatusContext;
 import io.omnisql.operator.plan.status.FailureStatus;
 import io.omnisql.operator.plan.status.ImportStatus;
 import io.omnisql.operator.reconcile.admin.RecoveryRefusal;
 import io.omnisql.operator.reconcile.execute.ImportRunner;
 import io.omnisql.operator.reconcile.kubernetes.FailureReport;
+import io.omnisql.operator.reconcile.kubernetes.RetainedVolumes;
 import io.omnisql.operator.reconcile.kubernetes.StatusChange;
 import io.omnisql.operator.reconcile.observe.ObstacleObserver;
 import io.omnisql.operator.reconcile.observe.PlacementObserver;
@@ -110,6 +112,9 @@ final class StatusReporter {
         int attempt = context.getRetryInfo().map(RetryInfo::getAttemptCount).orElse(0);
         var status = spent(
                 FailureStatus.of(statusContext(cluster), report.reason(), report.message()), failure, report.message());
+        if (failure instanceof RetainedVolumes) {
+            status = RestoreStatus.refused(status, report.reason(), report.message(), statusContext(cluster));
+        }
         if ((report.passing() && attempt < PASSING_FAILURES) || status.equals(status(cluster))) {
             return ErrorStatusUpdateControl.noStatusUpdate();
         }

@@ -12,6 +12,7 @@ import io.omnisql.operator.plan.backup.StandbyPlan;
 import io.omnisql.operator.plan.readers.ReadersPlan;
 import io.omnisql.operator.plan.upgrade.UpgradePlan;
 import io.omnisql.operator.reconcile.admin.NodeAdminClient;
+import io.omnisql.operator.reconcile.kubernetes.RetainedVolumes;
 import io.omnisql.operator.reconcile.observe.BackupObserver;
 import io.omnisql.operator.reconcile.observe.ClusterObserver;
 import io.omnisql.operator.reconcile.observe.FenceObserver;
@@ -42,6 +43,7 @@ final class StepPlanner {
 
     Reconciliation plan(OmniSqlCluster cluster, @Nullable Instant handOverRefusedAt, Context<OmniSqlCluster> context) {
         var observation = observer.observe(cluster, handOverRefusedAt);
+        RetainedVolumes.check(cluster, observation.view());
         var fence = FenceObserver.observe(
                 cluster, observation.pods(), context.getSecondaryResourcesAsStream(ConfigMap.class));
         var view = observation.view();

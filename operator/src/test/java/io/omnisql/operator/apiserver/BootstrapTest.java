@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -14,6 +15,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.omnisql.operator.api.Condition;
+import io.omnisql.operator.dependent.desired.Names;
 import io.omnisql.operator.dependent.node.NodeConfigMap;
 import java.io.IOException;
 import java.time.Instant;
@@ -93,11 +95,46 @@ class BootstrapTest {
 
     @Test
     void clusterThatWasOnTheVolumesDoesNotCountAsRestored() {
-        apply(RESTORE.formatted("targetName: before-delete"));
+        apply(RESTORE.formatted("archive: latest"));
 
         assertThat(operator.awaitReason(Condition.RESTORED, "VolumesHadData").status())
                 .isEqualTo(Condition.FALSE);
         assertThat(operator.events()).contains("VolumesHadData");
+    }
+
+    @Test
+    void restoreWithATargetStartsNothingOnRetainedVolumes() {
+        // given
+        Instant claimed = retainClaim();
+        await().until(() -> Instant.now().isAfter(claimed.plusSeconds(1))); // Kubernetes records whole seconds.
+
+        // when
+        apply(RESTORE.formatted("targetName: before-delete"));
+
+        // then
+        assertThat(operator.awaitReason(Condition.RESTORED, "VolumesExist").message())
+                .endsWith("data-db-0");
+        assertThat(client.apps()
+                        .statefulSets()
+                        .inNamespace(operator.namespace())
+                        .list()
+                        .getItems())
+                .isEmpty();
+        apply("");
+        assertThat(operator.awaitReady(1).condition(Condition.RESTORED)).isEmpty();
+    }
+
+    /** Creates the claim that a deleted cluster leaves, and returns when. */
+    private Instant retainClaim() {
+        var claim = Serialization.unmarshal("""
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: data-db-0}
+                spec: {volumeName: retained, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+                """, PersistentVolumeClaim.class);
+        claim.getMetadata().setLabels(new Names(operator.namespace(), "db").claimLabels());
+        var created = client.resource(claim).inNamespace(operator.namespace()).create();
+        return Instant.parse(created.getMetadata().getCreationTimestamp());
     }
 
     private void applyThreeNodes(String restore) {

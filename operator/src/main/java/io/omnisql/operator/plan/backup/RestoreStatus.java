@@ -39,6 +39,14 @@ public final class RestoreStatus {
         return first.isRestoring() ? explained(result, reason, message, context) : result;
     }
 
+    /** The status of a restore that does not begin. */
+    public static OmniSqlClusterStatus refused(
+            OmniSqlClusterStatus status, String reason, String message, StatusContext context) {
+        return status.withPhase(FAILED)
+                .withCondition(Conditions.dated(context, Condition.RESTORED, Condition.FALSE, reason, message))
+                .withCondition(Conditions.dated(context, Condition.READY, Condition.FALSE, reason, message));
+    }
+
     private static Condition result(boolean isRestored, StatusContext context) {
         var before = context.previous();
         boolean restored = before.wasInitialized() ? before.holds(Condition.RESTORED) : isRestored;

@@ -43,6 +43,9 @@ public record FailureReport(String reason, String message, boolean passing) {
         if (failure instanceof OutdatedDefinition) {
             return new FailureReport(OutdatedDefinition.REASON, text(failure), false);
         }
+        if (failure instanceof RetainedVolumes) {
+            return new FailureReport(RetainedVolumes.REASON, text(failure), false);
+        }
         return Stream.iterate((Throwable) failure, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
                 .filter(KubernetesClientException.class::isInstance)
