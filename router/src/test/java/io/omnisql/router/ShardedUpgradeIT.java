@@ -43,9 +43,14 @@ class ShardedUpgradeIT {
 
     @Test
     void databaseIsUpgradedWholeAndNoRouterUsesAnotherVersion(@TempDir Path folder) throws Exception {
+        upgradeDatabaseOf(ReleaseBuild.LATEST, "it runs PostgreSQL 18, and this router 17", folder);
+    }
+
+    /** The refusal is what the router of this commit says about an upgraded group. */
+    static void upgradeDatabaseOf(String commit, String refusal, Path folder) throws Exception {
         String programs = PostgresPrograms.next();
         try (var database = new TestDatabase(folder)) {
-            TestRouter released = startReleased(database);
+            TestRouter released = startReleased(database, commit);
             TestRouter old = database.addRouter(Map.of());
             TestCluster first = database.group(1);
             TestCluster second = database.group(2);
@@ -55,7 +60,7 @@ class ShardedUpgradeIT {
             TestRouter next =
                     database.startRouter(Map.of("postgres.version", "18", "postgres.programs-folder", programs));
             repairHistory(database, next);
-            upgradeAndGoBack(first, next, old, released);
+            upgradeAndGoBack(first, next, old, released, refusal);
             assertThat(old.query(ROWS)).isEqualTo(rows);
 
             List.of(next, released).forEach(TestRouter::kill);
@@ -83,9 +88,9 @@ class ShardedUpgradeIT {
         }
     }
 
-    /** Returns the router of the last release, which has filled the database. The nodes then have the current programs. */
-    private static TestRouter startReleased(TestDatabase database) throws IOException, SQLException {
-        database.useRelease(new ReleaseBuild(ReleaseBuild.LATEST));
+    /** Returns the router of this commit, which has filled the database. The nodes then have the current programs. */
+    private static TestRouter startReleased(TestDatabase database, String commit) throws IOException, SQLException {
+        database.useRelease(new ReleaseBuild(commit));
         database.addGroup(1, PostgresPrograms.settings());
         database.addGroup(1, PostgresPrograms.settings());
         TestRouter router = database.addRouter(Map.of());
@@ -123,14 +128,15 @@ class ShardedUpgradeIT {
         awaitLog(next, "group 1 can be upgraded; group 2 can be upgraded");
     }
 
-    private static void upgradeAndGoBack(TestCluster first, TestRouter next, TestRouter old, TestRouter released)
+    private static void upgradeAndGoBack(
+            TestCluster first, TestRouter next, TestRouter old, TestRouter released, String refusal)
             throws IOException, SQLException {
         assertThat(upgrade(first)).contains("UPGRADED");
 
         awaitLog(next, "cause=group 2 can be upgraded");
         assertThatThrownBy(() -> next.get("/q/health/ready")).hasMessageContaining("503");
         assertThatThrownBy(() -> old.query(ROWS)).hasMessageContaining("it runs PostgreSQL 18, and this router 17");
-        assertThatThrownBy(() -> released.query(ROWS)).hasMessageContaining("it has format 2");
+        assertThatThrownBy(() -> released.query(ROWS)).hasMessageContaining(refusal);
         assertThat(old.query("SELECT balance FROM account WHERE id = 150")).containsExactly("150");
 
         assertThat(first.node(1).order("/admin/v1/upgrade/rollback", "{}").statusCode())

@@ -16,7 +16,10 @@ import java.util.Map;
 /** The programs of an earlier commit. They are built from the git history once, and kept in the user's cache. */
 public final class ReleaseBuild {
     /** The commit of the last release. */
-    public static final String LATEST = "aec149cebb2445b075f549eed82b15c9fa255842";
+    public static final String LATEST = "e55572b53d0f656eb820e3cff6852fb9b25296c8";
+
+    /** The commit of release 0.1.0. */
+    public static final String RELEASE_0_1 = "aec149cebb2445b075f549eed82b15c9fa255842";
 
     /** The commit of the first release with a router. It has older formats of snapshots, archives and groups. */
     public static final String FIRST_SHARDED = "28eab2e15e5c0e6ebb2549f4df725ea909068b2a";
@@ -79,7 +82,7 @@ public final class ReleaseBuild {
                 Path pom = sources.resolve(name);
                 Files.writeString(pom, Files.readString(pom).replaceAll(NOT_BUILT, ""));
             }
-            boolean hasRouter = commit.equals(FIRST_SHARDED) || commit.equals(LATEST);
+            boolean hasRouter = List.of(FIRST_SHARDED, RELEASE_0_1, LATEST).contains(commit);
             run(
                     sources,
                     "mvn -B -q -pl %s -am package -Dquick -DskipKubernetes -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip"

@@ -14,6 +14,8 @@ enum Release {
     PREVIOUS_FORMAT("4544de1c094560a09260ccf884d5426e2d9fb581"),
     /** The first one with a router. */
     FIRST_SHARDED(ReleaseBuild.FIRST_SHARDED),
+    /** Release 0.1.0. */
+    RELEASE_0_1(ReleaseBuild.RELEASE_0_1),
     /** The last release. */
     LATEST(ReleaseBuild.LATEST);
 

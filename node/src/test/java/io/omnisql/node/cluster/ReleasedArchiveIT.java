@@ -9,20 +9,26 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** This build restores an archive that an earlier release has written. */
 @Tag("long")
 @NeedsPostgres17
 class ReleasedArchiveIT {
-    @Test
-    void restoreToTheTimeBeforeDropDatabaseHasThatDatabase(@TempDir Path origin, @TempDir Path restored)
-            throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"FIRST_SHARDED", "LATEST"})
+    void restoreToTheTimeBeforeDropDatabaseHasThatDatabase(
+            Release release, @TempDir Path origin, @TempDir Path restored) throws Exception {
+        restoreDroppedDatabase(release, origin, restored);
+    }
+
+    static void restoreDroppedDatabase(Release release, Path origin, Path restored) throws Exception {
         String location = origin.resolve("backups").toString();
         String time;
         try (TestCluster cluster = TestCluster.configure(origin, 1, Map.of("OMNISQL_BACKUP_LOCATION", location))) {
-            cluster.useProgram(Release.FIRST_SHARDED.jar());
+            cluster.useProgram(release.jar());
             var client = new BackupClient(cluster.startAll().leader());
             client.awaitRestorable();
             cluster.execute("CREATE DATABASE shop");
