@@ -15,7 +15,7 @@ Usage: ./run-tests.sh [WHAT] [OPTION...] [-Dkey=value...]
 WHAT
   standard     the unit and cluster tests without the tag long (default)
   fast         only the unit tests of these
-  lint         format, style and static analysis of the Java, TypeScript, shell, Python and Go files
+  lint         format, style and static analysis of the Java, TypeScript, shell, Python, Go, Rust and PHP files
   all          lint, java, programs and deployment
   java         all unit and cluster tests
   programs     applications, tour, compatibility and console
@@ -35,6 +35,8 @@ WHAT
   tour         the commands in README.md and in the manual
   applications [NAME...]
                real applications and libraries, such as Django and Hibernate, on a local cluster
+  drivers [--kills N]
+               transactions of six real drivers through a gateway, while the leader is killed N times (default: 20); needs PHP and Rust
   regression FOLDER [NAME...]
                PostgreSQL's own regression tests. FOLDER contains PostgreSQL's sources
   sharded-regression FOLDER [NAME...]
@@ -74,7 +76,7 @@ what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
   standard | all | fast | lint | java | programs | deployment | simulate | fuzz | soak | cluster | sharding | upgrade | random-sql | e2e | \
-    random-sharding | compatibility | terraform | helm | compose | vm | console | tour | applications | regression | sharded-regression) what=$1 && shift ;;
+    random-sharding | compatibility | terraform | helm | compose | vm | console | tour | applications | drivers | regression | sharded-regression) what=$1 && shift ;;
   -D* | --no-lint | "") ;;
   *)
     usage >&2
@@ -109,6 +111,7 @@ case "$what" in
   regression) exec "$root/scripts/check-regression.sh" "$@" ;;
   sharded-regression) exec "$root/scripts/check-sharded-regression.sh" "$@" ;;
   applications) exec "$root/scripts/check-applications.sh" "$@" ;;
+  drivers) exec "$root/scripts/check-drivers.sh" "$@" ;;
 esac
 
 find_jdk25

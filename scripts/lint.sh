@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks the links and generated tables of the documents, the copies of the version, the workflows, and the format and style of all shell,
-# Python, Go, TypeScript and Java files.
+# Python, Go, Rust, PHP, TypeScript and Java files.
 # A linter that is not installed is skipped with a message.
 # Usage: scripts/lint.sh [ARGUMENT...]   (goals and options for a second run of Maven)
 set -euo pipefail
@@ -65,6 +65,12 @@ fi
 if has gofmt 'Go 1.27'; then
   differences=$(sources '*.go' | xargs -d '\n' gofmt -d) || status=1
   [ -z "$differences" ] || { echo "$differences" && status=1; }
+fi
+if has cargo 'Rust 1.100'; then
+  (cd e2e/drivers/tokio-postgres && cargo fmt --check && cargo clippy -q --locked --target-dir "$root/target/clippy" -- -D warnings) || status=1
+fi
+if has php 'Debian: php-cli'; then
+  sources '*.php' | xargs -d '\n' -n 1 php -l | { ! grep -v '^No syntax errors'; } || status=1
 fi
 if has actionlint 'conda-forge: actionlint'; then
   actionlint .github/workflows/*.yml || status=1

@@ -59,11 +59,14 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - name: Install Maven and GCC
+      - name: Install Maven, GCC and Rust
         run: |
           scripts/fetch-maven.sh "$RUNNER_TEMP/maven"
           micromamba create -y -q -p "$RUNNER_TEMP/gcc" --override-channels -c conda-forge gcc=16
           printf '%s\n' "$RUNNER_TEMP"/{maven,gcc}/bin >>"$GITHUB_PATH"
+          # The stage runs as root, for whom rustup's proxies find no toolchain.
+          rustup toolchain install 1.100 --profile default
+          dirname "$(rustup which --toolchain 1.100 cargo)" >>"$GITHUB_PATH"
       - uses: hashicorp/setup-terraform@v3
         if: matrix.stage == 'deployment'
         with:
