@@ -25,8 +25,8 @@ PostgreSQL as a second tag, for spec.postgresql.version.
                      17 (default), 18 or 19. With the last two the image postgres gets the tag TAG-pgN. It also contains
                      the earlier versions, for upgrades
   --postgres-from SOURCE
-                     where the versions after 17 come from: conda-forge or apt, which is PostgreSQL's own repository. conda-forge
-                     needs version 18, micromamba, Linux and no --package. It is the default if all of that holds
+                     where the versions after 17 come from: apt (default), which is PostgreSQL's own repository, or conda-forge.
+                     That needs version 18, micromamba, Linux and no --package. Before 18.7 it cannot upgrade tables of 17.12
   --package NAME     add Debian's package of an extension to the image postgres, for example postgresql-17-postgis-3.
                      Contrib and pgvector are always there
   --contexts FOLDER  only write the build contexts for Docker to FOLDER
@@ -45,7 +45,7 @@ images=()
 contexts=""
 packages=""
 major=17
-origin=""
+origin=apt
 while [ $# -gt 0 ]; do
   case "$1" in
     --tag) tag=${2:?--tag needs a value} && shift ;;
@@ -74,9 +74,7 @@ if [ ${#images[@]} -eq 0 ]; then
   images=(node postgres operator)
 fi
 prefix=${prefixes[0]}
-if [[ $major == 18 && -z $packages && $OSTYPE == linux* ]] && command -v micromamba >/dev/null; then
-  origin=${origin:-conda-forge}
-elif [ "$origin" = conda-forge ]; then
+if [ "$origin" = conda-forge ] && ! { [[ $major == 18 && -z $packages && $OSTYPE == linux* ]] && command -v micromamba >/dev/null; }; then
   echo "images/build.sh: conda-forge needs --postgres-version 18, micromamba, Linux and no --package" >&2 && exit 2
 fi
 
@@ -113,7 +111,7 @@ unpack_opendal() { # FOLDER
 
 # Writes the Dockerfile of the image postgres. It has no --build-arg, so that a context of --contexts is complete.
 choose_postgres() { # FOLDER
-  [ "$major" = 17 ] || echo "PostgreSQL $major comes from ${origin:-apt}"
+  [ "$major" = 17 ] || echo "PostgreSQL $major comes from $origin"
   if [ "$origin" = conda-forge ]; then
     install_from_conda_forge "$1/conda-forge"
     cat "$root/images/postgres/conda-forge.Dockerfile" >>"$1/Dockerfile"

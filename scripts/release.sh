@@ -24,7 +24,7 @@ PART
   archives  the archive with all programs; needs JDK 25 and Maven
   sbom      the bill of materials, in CycloneDX format; needs JDK 25, Maven and Python
   images    the images node, postgres and operator, in Docker and as one file; needs JDK 25, Maven and Docker.
-            postgres is also built with PostGIS, and for version 18, from conda-forge if micromamba is installed
+            postgres is also built with PostGIS, and for version 18
 
 OPTIONS
   --prefix PREFIX  first part of the images' names, also in manifest and chart (default: localhost/omnisql)

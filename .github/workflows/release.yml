@@ -69,9 +69,6 @@ jobs:
           scripts/fetch-maven.sh "$RUNNER_TEMP/maven"
           echo "$RUNNER_TEMP/maven/bin" >>"$GITHUB_PATH"
           pip install PyYAML==6.0.5
-      - uses: mamba-org/setup-micromamba@v2 # For the image of PostgreSQL 18.
-        with:
-          init-shell: none
       - name: Build
         env:
           PARTS: ${{ matrix.parts }}

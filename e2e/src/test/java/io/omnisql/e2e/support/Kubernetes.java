@@ -109,10 +109,14 @@ public final class Kubernetes implements AutoCloseable {
         return next;
     }
 
-    /** Loads the image of PostgreSQL 18 under the name that the operator expects. Builds it unless the environment names the images. */
+    /**
+     * Loads the image of PostgreSQL 18 under the name that the operator expects. Unless the environment names the images, it is built from
+     * conda-forge, because a test machine may not reach PostgreSQL's own repository.
+     */
     void loadPostgres18() throws IOException, InterruptedException {
         if (Images.environment("OMNISQL_E2E_POSTGRES_IMAGE", "").isEmpty()) {
-            Commands.run(List.of("../images/build.sh", "--postgres-version", "18", "postgres"));
+            Commands.run(List.of(
+                    "../images/build.sh", "--postgres-version", "18", "--postgres-from", "conda-forge", "postgres"));
         }
         load(List.of(images.postgres() + "-pg18"));
     }
