@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.postgres.server.PostgresBinaries;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -58,6 +60,22 @@ public final class PostgresPrograms {
             abort(reason);
         }
         return folder;
+    }
+
+    /** The folder of these programs. Skips the test unless they are of a release before 17.12, whose row types have no versions. */
+    public static String beforeTypeVersions() {
+        try {
+            Process postgres = new ProcessBuilder(path("postgres"), "--version").start();
+            if (!new String(postgres.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                    .matches("(?s).*\\) 17\\.(\\d|1[01])\\s.*")) {
+                String reason = "SKIPPED: set " + VARIABLE + " to the bin folder of a release before 17.12";
+                System.err.println(reason);
+                abort(reason);
+            }
+            return FOLDER;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Skips the test if the programs are missing. */

@@ -9,6 +9,7 @@ import io.omnisql.backup.store.RetryingStore;
 import io.omnisql.base.file.DurableFile;
 import io.omnisql.node.cluster.membership.ClusterBootstrap;
 import io.omnisql.node.cluster.membership.FirstData;
+import io.omnisql.node.postgres.guard.MinorVersionCheck;
 import io.omnisql.node.replication.engine.InheritedData;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.client.PostgresSession;
@@ -250,6 +251,7 @@ public final class ClusterRestore implements FirstData {
 
     private void finish(PostgresServer server) throws IOException {
         report("finishing");
+        new MinorVersionCheck(server).require();
         Subscriptions.disable(server, this::showOften);
         warnOfInvalidDatabases(server);
     }

@@ -3,6 +3,7 @@ package io.omnisql.node.restore;
 import io.omnisql.admin.Promotion;
 import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.archive.WalPosition;
+import io.omnisql.node.postgres.guard.MinorVersionCheck;
 import io.omnisql.node.postgres.guard.ReplayGuard;
 import io.omnisql.node.postgres.guard.TemporaryFileGuard;
 import io.omnisql.node.replication.wal.WalFiles;
@@ -30,6 +31,9 @@ final class HotStandby {
     /** A forced promotion does not give up WAL because of a single failed request. */
     private static final Duration PROBLEM_MAX = Duration.ofSeconds(10);
 
+    /** A minor release that the promotion would refuse must be known long before. */
+    private static final Duration VERSION_CHECK_DISTANCE = Duration.ofMinutes(1);
+
     private static final String LAST_COMMIT =
             "SELECT time FROM pg_last_xact_replay_timestamp() AS replay (time) WHERE time IS NOT NULL";
 
@@ -40,7 +44,9 @@ final class HotStandby {
     private final RestoreHost host;
     private final TemporaryFileGuard temporaryFiles;
     private final ReplayGuard replay;
+    private final MinorVersionCheck minorVersion;
     private final StandbyReplication clients;
+    private long versionCheckNanos = System.nanoTime();
     private long failureNanos = System.nanoTime() - FAILURE_DISTANCE_MIN.toNanos();
 
     HotStandby(NodeId self, PostgresServer server, StandbyState state, Duration delay, RestoreHost host)
@@ -52,6 +58,7 @@ final class HotStandby {
         this.host = host;
         this.temporaryFiles = new TemporaryFileGuard(server);
         this.replay = new ReplayGuard(server.queries());
+        this.minorVersion = new MinorVersionCheck(server);
         this.clients = new StandbyReplication(self, server, temporaryFiles);
     }
 
@@ -159,15 +166,20 @@ final class HotStandby {
                             LAST_COMMIT,
                             row -> row.getObject(1, OffsetDateTime.class).toInstant())
                     .forEach(state::reached);
+            if (System.nanoTime() - versionCheckNanos >= 0) {
+                versionCheckNanos = System.nanoTime() + VERSION_CHECK_DISTANCE.toNanos();
+                boolean _ = minorVersion.scan();
+            }
         } catch (IOException e) {
             LOG.debugf("The standby could not be checked: cause=%s", e.getMessage());
         }
     }
 
     private @Nullable String status(ArchiveSender sender, boolean isOpen) {
-        Optional<ArchiveSender.Problem> problem = sender.problem();
+        Optional<String> problem =
+                sender.problem().map(ArchiveSender.Problem::message).or(minorVersion::objection);
         if (problem.isPresent()) {
-            return ClusterRestore.FAILED + problem.get().message();
+            return ClusterRestore.FAILED + problem.get();
         }
         if (state.promotion() != Promotion.NONE) {
             return ClusterRestore.RUNS + "replaying the rest of the archive for the promotion";

@@ -57,7 +57,7 @@ class RestoreIT {
     static void archive(@TempDir Path shared) throws IOException {
         location = shared;
         try (ObjectStore store = ObjectStore.open(StoreSettings.of(location.toString()));
-                TestPostgres origin = TestPostgres.start(Map.of("wal_keep_size", "1GB"))) {
+                TestPostgres origin = TestPostgres.startInstalled(Map.of("wal_keep_size", "1GB"))) {
             try (PostgresSession session = origin.session()) {
                 session.execute("CREATE ROLE " + ROLE + " SUPERUSER LOGIN PASSWORD '" + PASSWORD + "'");
                 session.execute("CREATE ROLE auditor LOGIN PASSWORD 'of the origin'");

@@ -74,6 +74,20 @@ public final class TestPostgres implements AutoCloseable {
         return postgres;
     }
 
+    /** Starts a primary with the programs that the tests' environment names, if it names any. They can be older than the embedded ones. */
+    public static TestPostgres startInstalled(Map<String, String> parameters) throws IOException {
+        String programs = System.getenv().getOrDefault("OMNISQL_TEST_POSTGRES_PROGRAMS", "");
+        if (programs.isEmpty()) {
+            return start(parameters);
+        }
+        Path folder = Files.createTempDirectory("omnisql-pg-");
+        var binaries = new PostgresBinaries(Path.of(programs), VERSION);
+        var postgres = new TestPostgres(folder, PostgresServer.embedded(settings(folder, parameters, true), binaries));
+        postgres.server.initialise();
+        postgres.restart();
+        return postgres;
+    }
+
     /** Another server with a copy of the data, not started yet. This one must not run. */
     TestPostgres copy() throws IOException {
         Path other = Files.createTempDirectory("omnisql-pg-");
