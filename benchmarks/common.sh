@@ -133,14 +133,17 @@ start_primary_with_standbys() {
 }
 
 # start_pgbouncer PORT SERVER_PORT [HOST ROLE]: in session mode, and for the database pooled in transaction mode with 20 backends. Does nothing if
-# PgBouncer is not installed.
+# PgBouncer is not installed. Like a node, it logs no logins and checks them with the server's verifier; from a password it would derive one each time.
+# Only a superuser can read a verifier, so measure no logins with a ROLE.
 start_pgbouncer() {
   command -v pgbouncer >/dev/null || return 0
-  (umask 077 && echo "\"${4:-postgres}\" \"$PGPASSWORD\"" >"$work/pgbouncer.users")
+  local secret=$PGPASSWORD
+  [ $# -gt 2 ] || secret=$(sql "$(plain_address "$2")" -c 'SELECT rolpassword FROM pg_authid WHERE rolname = current_user')
+  (umask 077 && echo "\"${4:-postgres}\" \"$secret\"" >"$work/pgbouncer.users")
   cat >"$work/pgbouncer.ini" <<INI
 [databases]
-* = host=${3:-$work} port=$2 user=${4:-postgres} pool_size=100
-pooled = host=${3:-$work} port=$2 user=${4:-postgres} dbname=postgres pool_size=20 pool_mode=transaction
+* = host=${3:-$work} port=$2 pool_size=100
+pooled = host=${3:-$work} port=$2 dbname=postgres pool_size=20 pool_mode=transaction
 [pgbouncer]
 max_client_conn = 2100
 listen_addr = 127.0.0.1
@@ -148,6 +151,8 @@ listen_port = $1
 unix_socket_dir =
 auth_type = scram-sha-256
 auth_file = $work/pgbouncer.users
+log_connections = 0
+log_disconnections = 0
 INI
   "${as_postgres[@]}" pgbouncer "$work/pgbouncer.ini" 2>"$work/pgbouncer.log" &
   bouncer=$!
