@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param warnings conditions that need a person, as sentences
  * @param isOverloaded it lacks processor time
  * @param recentElections the elections and handovers that it has seen in the last ten minutes
+ * @param isTooOld its minor version of PostgreSQL must not write to the data, so it serves but never leads
  */
 public record NodeReadiness(
         Engine engine,
@@ -24,7 +25,8 @@ public record NodeReadiness(
         boolean lacksLeader,
         List<String> warnings,
         boolean isOverloaded,
-        int recentElections) {
+        int recentElections,
+        boolean isTooOld) {
 
     /** A node that does not report a missing leader, a warning or an overload. */
     public NodeReadiness(
@@ -33,7 +35,7 @@ public record NodeReadiness(
             boolean takesWrites,
             @Nullable DiskSpace space,
             @Nullable StandbyView standby) {
-        this(engine, problem, takesWrites, space, standby, false, List.of(), false, 0);
+        this(engine, problem, takesWrites, space, standby, false, List.of(), false, 0, false);
     }
     /** A node that was not asked, does not answer, or has not started far enough to tell. */
     public static final NodeReadiness UNKNOWN = new NodeReadiness(Engine.UNKNOWN, null, false, null, null);
@@ -41,6 +43,14 @@ public record NodeReadiness(
     /** Whether the node is of a new release and still has old data. What it says about its membership does not count yet. */
     public boolean isUnmigrated() {
         return engine == Engine.MIGRATING || engine == Engine.REFUSED;
+    }
+
+    /**
+     * Whether the pod counts as not ready because of its minor version. A rollout to that version then stops at the first pod. A rollout
+     * away from it goes on, also if no member can lead.
+     */
+    public boolean isUnfit(boolean isOutdated) {
+        return isTooOld && (!isOutdated || lacksLeader);
     }
 
     /** Whether the problem is the progress or the failure of a restore. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param uid its Kubernetes UID: a recreated pod has the same name but another UID
  * @param revision revision of the template from which it was created
  * @param ready Kubernetes reports it as ready, or it lacks only a leader, which no repair of this pod would bring; or it is
- *     outdated and lacks only a sidecar
+ *     outdated and lacks only a sidecar. See also {@link NodeReadiness#isUnfit}
  * @param placed it is scheduled on a machine
  * @param since when it was deleted; else when its readiness last changed; else when it was created
  * @param answer the state that its node reported; null if the node did not answer

@@ -31,7 +31,8 @@ public final class ReadinessAnswers {
                         .map(warning -> shortened(warning.message()))
                         .toList(),
                 answer.isOverloaded(),
-                answer.recentElections());
+                answer.recentElections(),
+                answer.warnings().stream().anyMatch(warning -> warning.kind().equals("minor_version")));
     }
 
     private static String shortened(String text) {

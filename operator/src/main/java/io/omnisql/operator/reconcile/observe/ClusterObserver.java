@@ -222,14 +222,17 @@ public final class ClusterObserver {
             Map<String, NodeReadiness> readiness,
             @Nullable StatefulSet set) {
         var metadata = pod.getMetadata();
-        boolean lacksLeader =
-                readiness.getOrDefault(metadata.getUid(), NodeReadiness.UNKNOWN).lacksLeader();
+        NodeReadiness node = readiness.getOrDefault(metadata.getUid(), NodeReadiness.UNKNOWN);
         // A sidecar that fails in all pods must not block the rollout of its correction. In a new pod it stops the
         // rollout.
         boolean awaitsCorrection = answer != null && isOutdated(pod, set) && PodDiagnosis.lacksOnlySidecar(pod);
         var ready = pod.getStatus().getConditions().stream()
                 .filter(condition -> condition.getType().equals("Ready"))
                 .findFirst();
+        boolean serves = node.lacksLeader()
+                || awaitsCorrection
+                || ready.filter(condition -> condition.getStatus().equals("True"))
+                        .isPresent();
         String since = metadata.getDeletionTimestamp() != null
                 ? metadata.getDeletionTimestamp()
                 : ready.map(condition -> condition.getLastTransitionTime()).orElse(metadata.getCreationTimestamp());
@@ -238,15 +241,12 @@ public final class ClusterObserver {
                 metadata.getName(),
                 metadata.getUid(),
                 revision(pod),
-                lacksLeader
-                        || awaitsCorrection
-                        || ready.filter(condition -> condition.getStatus().equals("True"))
-                                .isPresent(),
+                serves && !node.isUnfit(isOutdated(pod, set)),
                 metadata.getDeletionTimestamp() != null,
                 pod.getSpec().getNodeName() != null,
                 Instant.parse(since),
                 answer,
-                lacksLeader,
+                node.lacksLeader(),
                 PodDiagnosis.missesRestart(pod, clock.instant()));
     }
 

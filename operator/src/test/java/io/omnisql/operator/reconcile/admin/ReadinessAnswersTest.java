@@ -33,6 +33,21 @@ class ReadinessAnswersTest {
         assertThat(ReadinessAnswers.of(Readiness.of(answer)).takesWrites()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            warnings: "minor_version: Install it"                       | false | true
+            warnings: "minor_version: Install it"                       | true  | false
+            warnings: "minor_version: Install it", waitsForLeader: true | true  | true
+            warnings: "clock_differs: Set it", waitsForLeader: true     | false | false
+            """)
+    void tooOldMinorVersionStopsOnlyTheRolloutToIt(String data, boolean isOutdated, boolean isUnfit)
+            throws IOException {
+        var answer = new YAMLMapper().readTree("checks: [{name: node, data: {%s}}]".formatted(data));
+
+        assertThat(ReadinessAnswers.of(Readiness.of(answer)).isUnfit(isOutdated))
+                .isEqualTo(isUnfit);
+    }
+
     @Test
     void warningsOfNodesAreAConditionOnlyWhileThereAreAny() throws IOException {
         var answer = new YAMLMapper().readTree("checks: [{name: node, data: {warnings: \"a: Restart it\\nb: Look\"}}]");
