@@ -217,8 +217,8 @@ class ConversionTest {
         try (PostgresServer next = host.openNext(state.attempt().target(), Maintenance.PARAMETERS)) {
             Maintenance.run(next, () -> {
                 for (String words : List.of("words", "to_tsvector('german', title)")) {
-                    String search = "SELECT count(*) FROM public.article WHERE %s @@ to_tsquery('german', 'System')";
-                    assertThat(queryIn(next, "news", "SET enable_seqscan = off", search.formatted(words)))
+                    String search = "SELECT count(*) FROM public.article WHERE to_tsquery('german', 'System') @@ ";
+                    assertThat(queryIn(next, "news", "SET enable_seqscan = off", search + words))
                             .containsExactly("10");
                 }
                 assertThat(queryIn(next, "news", "SELECT signed FROM public.hidden"))

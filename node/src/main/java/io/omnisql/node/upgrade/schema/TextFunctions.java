@@ -20,22 +20,20 @@ final class TextFunctions {
             SELECT classid, objid FROM pg_depend JOIN pg_extension e ON (refclassid, refobjid, deptype) = (e.tableoid, e.oid, 'e')
              WHERE extname IN ('ltree', 'fuzzystrmatch') OR (extname = 'pg_trgm' AND %1$s <> 'c') OR (extname = 'citext' AND %1$s = 'b')""".formatted(PROVIDER);
 
-    private static final String CALLED = """
-            EXISTS (
-                SELECT FROM regexp_matches(%1$s, 'funcid (\\d+)', 'g') AS found
-                  JOIN pg_proc p ON p.oid = found[1]::oid JOIN pg_language l ON l.oid = prolang
-                 WHERE (p.tableoid, p.oid) IN (%2$s)
-                    OR (p.oid >= 16384 AND lanname NOT IN ('c', 'internal'))
-                    OR (proargtypes::oid[] || prorettype) && '{tsvector,tsquery,regconfig,regdictionary}'::regtype[]::oid[]
-                    OR proname IN ('normalize', 'is_normalized', 'unicode_assigned')
-                    OR proname ~ '^(lower|upper|initcap|casefold|substring)$|regex|icn?like' AND EXISTS (
-                        SELECT FROM regexp_matches(%1$s, ':inputcollid (\\d+)', 'g') AS used JOIN pg_collation o ON o.oid = used[1]::oid
-                         WHERE collprovider = 'b' OR (collprovider = 'd' AND %3$s = 'b')))""";
-
     private TextFunctions() {}
 
     /** The condition that a stored expression calls such a function. {@code tree} is SQL for the text of its node tree. */
     static String areCalledIn(String tree) {
-        return CALLED.formatted(tree, MEMBERS, PROVIDER);
+        return """
+                EXISTS (
+                    SELECT FROM regexp_matches(%1$s, 'funcid (\\d+)', 'g') AS found
+                      JOIN pg_proc p ON p.oid = found[1]::oid JOIN pg_language l ON l.oid = prolang
+                     WHERE (p.tableoid, p.oid) IN (%2$s)
+                        OR (p.oid >= 16384 AND lanname NOT IN ('c', 'internal'))
+                        OR (proargtypes::oid[] || prorettype) && '{tsvector,tsquery,regconfig,regdictionary}'::regtype[]::oid[]
+                        OR proname IN ('normalize', 'is_normalized', 'unicode_assigned')
+                        OR proname ~ '^(lower|upper|initcap|casefold|substring)$|regex|icn?like' AND EXISTS (
+                            SELECT FROM regexp_matches(%1$s, ':inputcollid (\\d+)', 'g') AS used JOIN pg_collation o ON o.oid = used[1]::oid
+                             WHERE collprovider = 'b' OR (collprovider = 'd' AND %3$s = 'b')))""".formatted(tree, MEMBERS, PROVIDER);
     }
 }
