@@ -62,6 +62,10 @@ final class ClientLogin implements Link.Listener {
     private final LoginMachine login;
     private @Nullable Startup checked;
     private @Nullable TlsSession encrypted;
+
+    /** What the client's password must match; null for a router, and if a certificate suffices. */
+    private @Nullable ScramVerifier challenged;
+
     private long timer = -1;
     private boolean refusesDumps;
     private boolean isOver;
@@ -199,7 +203,11 @@ final class ClientLogin implements Link.Listener {
     private void findVerifier(String role) {
         var _ = Stages.onLoop(loop, guards.roles.find(role, false))
                 .onFailure(failure -> refuse(Errors.NO_POSTGRES))
-                .onSuccess(verifier -> advance(() -> login.challenge(verifier)));
+                .onSuccess(verifier -> advance(() -> {
+                    LoginMachine.Output output = login.challenge(verifier);
+                    challenged = output.action() instanceof LoginAction.Open ? null : verifier;
+                    return output;
+                }));
     }
 
     private void open(Startup startup, Buffer unread) {
@@ -215,6 +223,13 @@ final class ClientLogin implements Link.Listener {
         var session = new Session(shared, loop, client, startup, false);
         if (refusesDumps) {
             session.refuseDumps();
+        }
+        session.borrower().serve(startup, session.lastStatement());
+        if (challenged != null) {
+            RoleLookup roles = guards.roles;
+            session.borrower()
+                    .password()
+                    .proven(challenged, () -> Stages.onLoop(session.loop(), roles.find(startup.role(), false)));
         }
         if (!shared.registry().add(session)) {
             throw new SqlFailure(Errors.TOO_MANY_CLIENTS);

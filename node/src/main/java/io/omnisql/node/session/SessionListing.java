@@ -3,7 +3,6 @@ package io.omnisql.node.session;
 import io.omnisql.admin.SessionList;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.routing.Site;
-import io.omnisql.postgres.log.Secrets;
 import io.omnisql.postgres.sql.Pin;
 import io.vertx.core.net.SocketAddress;
 import java.util.List;
@@ -44,8 +43,7 @@ final class SessionListing {
                 client == null ? null : client.hostAddress(),
                 client == null ? null : client.port(),
                 state,
-                Secrets.removedFrom(
-                        session.lastStatement().text(session.state().dialect().encoding())),
+                session.lastStatement().text(session.state().dialect().encoding()),
                 session.connectedMillis(),
                 session.lastStatement().startMillis(),
                 processId(session, Site.LEADER),

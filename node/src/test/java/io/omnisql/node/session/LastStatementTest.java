@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node's list and pg_stat_activity have the client's last statement, whatever the node has run after it. */
 @Timeout(60)
@@ -142,6 +143,17 @@ class LastStatementTest {
             cluster.mayAnswer = true;
             barrier.complete(null);
             assertThat(client.answer()).isEqualTo("C[INSERT 0 1] Z[I]");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1_000})
+    void listHasNoPasswordThatOnlyTheEndOfAStatementShowsToBeOne(int steps) throws IOException {
+        try (WireClient client = cluster.open(2)) {
+            String _ = client.query("DO $$DECLARE p text := 'hush'; BEGIN " + "PERFORM 1; ".repeat(steps)
+                    + "EXECUTE format('ALTER ROLE missing PASSWORD %L', p); END$$");
+
+            assertThat(listed(client).statement()).isEqualTo("DO  ********");
         }
     }
 

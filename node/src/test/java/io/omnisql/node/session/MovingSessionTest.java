@@ -131,7 +131,7 @@ class MovingSessionTest {
         try (WireClient before = open()) {
             cluster.beginTerm();
             TestCluster.execute(superuser, "ALTER ROLE mover SET default_transaction_read_only = on");
-            assertThat(before.query("CREATE TEMP TABLE t ()")).startsWith("E[25006");
+            assertThat(before.query("CREATE TEMP TABLE t ()")).startsWith("E[57P01");
         }
         try (WireClient after = open()) {
             TestCluster.execute(superuser, "ALTER ROLE mover RESET ALL");

@@ -6,6 +6,7 @@ import io.omnisql.postgres.sql.Lexer;
 import io.omnisql.postgres.sql.Lexer.Token;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
  */
 public final class Secrets {
     private static final String MASK = "********";
+    private static final int LOWER_CASE = 0x20;
 
     private static final Pattern VERIFIER = Pattern.compile("SCRAM-SHA-256\\$[\\w+/=:$]+|\\bmd5\\p{XDigit}{32}\\b");
     private static final Pattern IN_URI = Pattern.compile("(://[^\\s:/@]{0,128}+:)[^\\s@]{1,512}+@");
@@ -76,6 +78,37 @@ public final class Secrets {
                 .map(side -> masked(FROM_DECISION, side, " "))
                 .map(side -> masked(UNPARSED_PIECE, side, ""))
                 .collect(Collectors.joining()));
+    }
+
+    /** For the beginning of a text whose rest may mention a password. It ends before the first string. */
+    public static String beforeFirstValue(String text) {
+        return removedFrom(masked(FROM_FIRST_VALUE, text, " "));
+    }
+
+    /** Whether these bytes have a word that may stand before a password. It is fast enough for each statement of a client. */
+    public static boolean hasKeyword(IntUnaryOperator byteAt, int from, int to) {
+        return contains(byteAt, from, to, "password") || contains(byteAt, from, to, "identified by");
+    }
+
+    /** Each occurrence covers one of the places that are a word's length apart, so only those are looked at. */
+    private static boolean contains(IntUnaryOperator byteAt, int from, int to, String word) {
+        for (int probe = from + word.length() - 1; probe < to; probe += word.length()) {
+            int found = byteAt.applyAsInt(probe) | LOWER_CASE;
+            for (int offset = word.indexOf(found); offset >= 0; offset = word.indexOf(found, offset + 1)) {
+                if (probe - offset + word.length() <= to && isAt(byteAt, probe - offset, word)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean isAt(IntUnaryOperator byteAt, int start, String word) {
+        int same = 0;
+        while (same < word.length() && (byteAt.applyAsInt(start + same) | LOWER_CASE) == word.charAt(same)) {
+            same++;
+        }
+        return same == word.length();
     }
 
     private static boolean mentionsPassword(String text) {

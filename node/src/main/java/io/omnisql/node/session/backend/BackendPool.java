@@ -3,6 +3,7 @@ package io.omnisql.node.session.backend;
 import io.omnisql.node.session.pool.PoolMachine;
 import io.omnisql.node.session.pool.Ticket;
 import io.omnisql.node.session.pool.Tie;
+import io.omnisql.node.session.pool.Urgency;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Context;
 import java.time.Duration;
@@ -56,6 +57,9 @@ final class BackendPool {
             tryNow(request);
         } else {
             machine.want(request, request.kind(), request.sinceNanos());
+            if (request.urgency() != Urgency.NONE) {
+                machine.hurry(request, now);
+            }
             decide();
         }
     }
@@ -69,7 +73,7 @@ final class BackendPool {
     /** Starts a backend out of turn, if the server has a place. */
     void tryNow(BackendRequest request) {
         noteRefusal(request.role(), System.nanoTime());
-        request.start(new Ticket(id, Ticket.Mode.TRY, Duration.ZERO));
+        request.start(new Ticket(id, Ticket.Mode.TRY, Duration.ZERO, request.urgency()));
     }
 
     /** Takes the request out of the queue, and returns whether it was there. */
@@ -172,7 +176,7 @@ final class BackendPool {
     private void carryOut(PoolMachine.Decision<Lease, BackendRequest> decision) {
         switch (decision) {
             case PoolMachine.Start(BackendRequest request, Ticket.Mode mode, Duration waited) ->
-                request.start(new Ticket(id, mode, waited));
+                request.start(new Ticket(id, mode, waited, request.urgency()));
             case PoolMachine.Reuse(BackendRequest request, Lease lease) -> {
                 lease.retain();
                 lease.takeFromHolder();

@@ -2,6 +2,7 @@ package io.omnisql.node.session.backend;
 
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.pool.Ticket;
+import io.omnisql.node.session.pool.Urgency;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
@@ -18,6 +19,11 @@ final class BackendRequest {
         /** That of the backends which it can take over; null for none. */
         @Nullable
         SessionKind kind();
+
+        /** Whether it may have a reserved place. */
+        default Urgency urgency() {
+            return Urgency.NONE;
+        }
 
         /** Starts a new backend. */
         Future<Targets.Opened> start(Target target, Ticket ticket);
@@ -68,6 +74,10 @@ final class BackendRequest {
         return mayAdopt ? purpose.kind() : null;
     }
 
+    Urgency urgency() {
+        return purpose.urgency();
+    }
+
     boolean isOver() {
         return isOver;
     }
@@ -85,7 +95,7 @@ final class BackendRequest {
             }
             candidate = null;
             Control.Admitted admitted = opened.succeeded() ? target.admitted() : null;
-            Lease lease = admitted == null ? null : new Lease(pool, target, admitted);
+            Lease lease = admitted == null ? null : new Lease(pool, target, admitted, urgency());
             if (target.foundNoPlace()) {
                 pool.refused(this);
                 waitAgain();

@@ -3,7 +3,10 @@ package io.omnisql.node.session.backend;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.pool.Ticket;
 import io.omnisql.node.session.pool.Tie;
+import io.omnisql.node.session.pool.Urgency;
 import io.omnisql.node.session.routing.Site;
+import io.omnisql.postgres.login.Startup;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -24,10 +27,17 @@ public final class Borrower {
     /** A client that calls currval or lastval does so within this time after its write. */
     private static final Duration SEQUENCE_READ_MAX = Duration.ofSeconds(1);
 
+    /** Each refusal costs the start of a backend, so a standby that does not suit the session is left alone for this time. */
+    private static final Duration STANDBY_PAUSE = Duration.ofSeconds(1);
+
     private final Targets targets;
     private final SessionState state;
     private final @Nullable BackendPools pools;
     private final Runnable surveyor;
+
+    private final LoginPassword password;
+    private LoginTerms terms;
+    private @Nullable LastStatement lastStatement;
     private final Map<Site, Lease> leases = new EnumMap<>(Site.class);
     private @Nullable BackendRequest request;
 
@@ -38,6 +48,8 @@ public final class Borrower {
     private Set<String> marks = Set.of();
 
     private @Nullable LastLogin login;
+    private @Nullable Throwable standbysRefusal;
+    private long refusedNanos;
 
     /**
      * @param pools null for a session that has backends of its own, which the servers do not count
@@ -48,6 +60,27 @@ public final class Borrower {
         this.state = state;
         this.pools = pools;
         this.surveyor = surveyor;
+
+        this.password = new LoginPassword(Messages.raw(targets.role()));
+        this.terms = new LoginTerms(password, Set.of());
+    }
+
+    /** The session is that of a client of the SQL port, with this startup and these statements. Call it before {@link #logIn}. */
+    public void serve(Startup startup, LastStatement statements) {
+        terms = new LoginTerms(password, startup.settingNames());
+        lastStatement = statements;
+    }
+
+    /** The password on which new backends depend. */
+    public LoginPassword password() {
+        return password;
+    }
+
+    /** A request that was not on the thin path has ended. */
+    public void requestEnded(boolean hasFailed, boolean isInBlock) {
+        if (lastStatement != null) {
+            password.requestEnded(lastStatement, hasFailed, isInBlock);
+        }
     }
 
     /**
@@ -78,10 +111,25 @@ public final class Borrower {
         if (server == null || pools == null) {
             return targets.open(site, limit);
         }
+        if (password.isChanging()) {
+            return Future.failedFuture("The session's new password is being read");
+        }
+        if (site == Site.STANDBY
+                && standbysRefusal != null
+                && System.nanoTime() - refusedNanos < STANDBY_PAUSE.toNanos()) {
+            return Future.failedFuture(standbysRefusal);
+        }
         offer(false); // Otherwise sessions at two servers could wait for each other.
         BackendPool pool = pools.at(targets.loop(), server);
-        return run(new BackendRequest(targets, pools, pool, new Move(limit), timeout))
-                .andThen(_ -> retain());
+        Urgency urgency = lastStatement == null ? Urgency.NONE : lastStatement.urgency();
+        return run(new BackendRequest(targets, pools, pool, new Move(limit, urgency), timeout))
+                .andThen(opened -> {
+                    retain();
+                    if (site == Site.STANDBY && Targets.endsSession(opened.cause())) {
+                        standbysRefusal = opened.cause();
+                        refusedNanos = System.nanoTime();
+                    }
+                });
     }
 
     private Future<Targets.Opened> run(BackendRequest next) {
@@ -142,7 +190,11 @@ public final class Borrower {
             Lease lease = leases.get(site);
             if (lease != null && !lease.isOffered() && lease.target().loss() == null) {
                 updateKind(lease);
-                lease.offer(tieTo(lease, isIdle));
+                Tie tie = tieTo(lease, isIdle);
+                lease.offer(tie);
+                if (tie == Tie.UNKNOWN && lease.isLent()) {
+                    surveyor.run();
+                }
             }
         }
     }
@@ -164,7 +216,7 @@ public final class Borrower {
             Lease lease = leases.get(site);
             if (isIdle && lease != null && lease.target().loss() == null && login != null && login.isFrequent()) {
                 updateKind(lease);
-                if (lease.kind() != null && state.tieTo(lease.target()) == Tie.NONE) {
+                if (lease.kind() != null && !lease.isLent() && state.tieTo(lease.target()) == Tie.NONE) {
                     lease.offer(Tie.ABANDONED);
                 }
             }
@@ -183,7 +235,7 @@ public final class Borrower {
 
     private Tie tieTo(Lease lease, boolean isIdle) {
         Tie ofState = state.tieTo(lease.target());
-        if (!lease.admitted().mayShare() || lease.admitted().isReserved()) {
+        if (!lease.isLent() && (!lease.admitted().mayShare() || lease.admitted().isReserved())) {
             return Tie.PINNED;
         }
         if (ofState != Tie.NONE) {
@@ -193,6 +245,9 @@ public final class Borrower {
                 && state.statements().needInspection()
                 && ResultTypes.areMissing(lease.target(), state.statements().all())) {
             return Tie.UNKNOWN;
+        }
+        if (lease.isLent()) {
+            return Tie.LENT;
         }
         Traces traces = lease.target().traces();
         BackendPools all = Objects.requireNonNull(pools);
@@ -232,10 +287,14 @@ public final class Borrower {
             leases.remove(opened.target().site());
             return;
         }
-        if (isNew && lease.admitted().mayShare()) {
+        boolean hasPassword = !isNew || !isLogin || terms.begin(opened.greeting());
+        if (isNew && hasPassword && lease.admitted().mayShare()) {
             Origin origin = Origin.of(opened.greeting());
             var first = new SessionKind(
-                    targets.parameters(), origin, lease.admitted().defaults(), Set.of());
+                    targets.parameters(),
+                    origin,
+                    terms.kindOf(opened.greeting(), lease.admitted().defaults()),
+                    Set.of());
             lease.setKind(origin.hasStandardStrings() ? first : null);
         }
         kind = lease.kind();
@@ -258,12 +317,12 @@ public final class Borrower {
         @Override
         public @Nullable SessionKind kind() {
             LastLogin.Checked checked = last.checked();
-            return checked != null ? checked.kind() : null;
+            return checked != null && checked.kind().login().password() == password.digest() ? checked.kind() : null;
         }
 
         @Override
         public Future<Targets.Opened> start(Target target, Ticket ticket) {
-            return targets.start(target, ticket, limit).compose(opened -> ask(opened, question, limit));
+            return targets.start(target, ticket, Map.of(), limit).compose(opened -> ask(opened, question, limit));
         }
 
         @Override
@@ -278,6 +337,7 @@ public final class Borrower {
                     last.set(null);
                     throw new UnsuitableBackend();
                 }
+                terms.adopt(checked.kind().login().defaults());
                 return targets.greeted(target, checked.greeting(), checked.settings());
             });
         }
@@ -300,9 +360,16 @@ public final class Borrower {
     /** The session has lost its backend, has given it up, or needs one at its other server. */
     private final class Move implements BackendRequest.Purpose {
         private final Duration limit;
+        private final Urgency urgency;
 
-        Move(Duration limit) {
+        Move(Duration limit, Urgency urgency) {
             this.limit = limit;
+            this.urgency = urgency;
+        }
+
+        @Override
+        public Urgency urgency() {
+            return urgency;
         }
 
         @Override
@@ -312,7 +379,14 @@ public final class Borrower {
 
         @Override
         public Future<Targets.Opened> start(Target target, Ticket ticket) {
-            return targets.start(target, ticket, limit);
+            return targets.start(target, ticket, terms.parameters(), limit)
+                    .map(opened -> {
+                        if (!terms.admits(opened.greeting(), targets.origin())) {
+                            throw new UnsuitableBackend();
+                        }
+                        return opened;
+                    })
+                    .onFailure(_ -> target.close(true));
         }
 
         @Override
@@ -334,7 +408,7 @@ public final class Borrower {
         }
     }
 
-    /** A backend differs from a new one even after its reset. */
+    /** A backend differs from the session's first one. The next may not. */
     private static final class UnsuitableBackend extends RuntimeException {
         private static final long serialVersionUID = 1;
 

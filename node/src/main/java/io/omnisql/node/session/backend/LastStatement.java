@@ -1,19 +1,27 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.session.pool.Urgency;
 import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.PlainRequest;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.PreparedStatements;
 import io.omnisql.node.session.routing.RequestReader;
+import io.omnisql.postgres.log.Secrets;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.sql.Dialect;
+import io.omnisql.postgres.sql.Lexer;
 import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Trait;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The statement that a client has sent last, as pg_stat_activity would have it. It reuses one buffer. Event loop only. */
@@ -23,6 +31,10 @@ public final class LastStatement {
 
     private static final int BYTES_MAX = 2 << 10;
 
+    /** The functions that end what other sessions wait for. */
+    private static final Set<String> SIGNALS =
+            Set.of("pg_cancel_backend", "pg_terminate_backend", "cancel_session", "terminate_session");
+
     private final PreparedStatements prepared;
 
     /** The text with its final zero, and for a Parse the types of its parameters. */
@@ -31,6 +43,9 @@ public final class LastStatement {
     private int length;
     private @Nullable Statement only = Statement.EMPTY;
     private long startMillis;
+
+    /** Whether the part of the text that is not kept may show that the beginning has a password. */
+    private boolean hidesPassword;
 
     /** For a session with these prepared statements. */
     public LastStatement(PreparedStatements prepared) {
@@ -112,7 +127,14 @@ public final class LastStatement {
         }
         message.getBytes(start, start + length, bytes);
         only = length < BYTES_MAX ? statement : null;
+        hidesPassword = length == BYTES_MAX
+                && (isPartial(message, start) || Secrets.hasKeyword(message::getByte, start, message.length()));
         startMillis = System.currentTimeMillis();
+    }
+
+    /** A large message arrives in pieces. The text of a PREPARE has no header. */
+    private static boolean isPartial(Buffer message, int start) {
+        return start > 0 && message.getInt(1) >= message.length();
     }
 
     /** When it was sent, since 1970; null before the first statement. */
@@ -120,10 +142,45 @@ public final class LastStatement {
         return startMillis == 0 ? null : startMillis;
     }
 
-    /** The beginning of the text, for a client with this encoding. Characters that Java cannot decode are replaced. */
+    /** The beginning of the text without passwords, for a client with this encoding. Characters that Java cannot decode are replaced. */
     public String text(String encoding) {
         Charset charset = Charset.forName(encoding.replace("WIN", "windows-"), StandardCharsets.UTF_8);
-        return new String(bytes, 0, Math.min(textBytes(), SHOWN_BYTES_MAX), charset);
+        String kept = new String(bytes, 0, textBytes(), charset);
+        String masked = hidesPassword ? Secrets.beforeFirstValue(kept) : Secrets.removedFrom(kept);
+        byte[] encoded = masked.getBytes(StandardCharsets.UTF_8);
+        return new String(encoded, 0, Math.min(encoded.length, SHOWN_BYTES_MAX), StandardCharsets.UTF_8);
+    }
+
+    /** The raw tokens of the text as far as it is kept. Words are in lower case, and a string begins with a quote. */
+    public List<String> tokens() {
+        var lexer = new Lexer(Arrays.copyOf(bytes, textBytes()), Dialect.STANDARD);
+        List<String> tokens = new ArrayList<>();
+        while (lexer.next() != Lexer.Token.END) {
+            tokens.add((lexer.token() == Lexer.Token.STRING ? "'" : "") + lexer.value());
+        }
+        return tokens;
+    }
+
+    /** False for nearly all statements that set no password. */
+    boolean mayAlterPassword() {
+        return (only == null || only.kind() == Statement.Kind.OTHER) && Secrets.hasKeyword(at -> bytes[at], 0, length);
+    }
+
+    /** Whether those who have all backends may be waiting for this statement. */
+    Urgency urgency() {
+        Statement statement = only;
+        if (statement != null && statement.kind() == Statement.Kind.OTHER) {
+            List<String> tokens = tokens();
+            boolean isSecondPhase = tokens.indexOf("prepared") == 1
+                    && Set.of("commit", "rollback").contains(tokens.getFirst());
+            return isSecondPhase ? Urgency.ENDS_TRANSACTION : Urgency.NONE;
+        }
+        boolean intervenes = statement != null
+                && statement.kind() == Statement.Kind.READ
+                && (!Collections.disjoint(statement.routines(), SIGNALS)
+                        || statement.has(Trait.SESSIONS_VIEW)
+                        || (statement.has(Trait.NEEDS_PRIMARY) && tokens().contains("pg_prepared_xacts")));
+        return intervenes ? Urgency.INTERVENES : Urgency.NONE;
     }
 
     /** What the text does; null unless it is whole, and the one statement of its request. */

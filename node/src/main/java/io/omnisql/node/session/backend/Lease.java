@@ -3,6 +3,7 @@ package io.omnisql.node.session.backend;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.pool.Tie;
+import io.omnisql.node.session.pool.Urgency;
 import io.omnisql.node.session.routing.Prepared;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -14,6 +15,7 @@ final class Lease implements Target.Observer {
     private final BackendPool pool;
     private final Target target;
     private final Control.Admitted admitted;
+    private final boolean isLent;
     private @Nullable Borrower holder;
     private @Nullable SessionKind kind;
     private boolean isAnnounced;
@@ -24,10 +26,11 @@ final class Lease implements Target.Observer {
     /** The version of the catalog that the backend's prepared statements are known to fit. */
     private long statementsVersion;
 
-    Lease(BackendPool pool, Target target, Control.Admitted admitted) {
+    Lease(BackendPool pool, Target target, Control.Admitted admitted, Urgency urgency) {
         this.pool = pool;
         this.target = target;
         this.admitted = admitted;
+        this.isLent = admitted.isReserved() && urgency != Urgency.NONE;
         this.statementsVersion = admitted.catalogVersion();
         pool.added();
         target.observe(this);
@@ -39,6 +42,11 @@ final class Lease implements Target.Observer {
 
     Control.Admitted admitted() {
         return admitted;
+    }
+
+    /** Whether its place is only for one urgent request. */
+    boolean isLent() {
+        return isLent;
     }
 
     /** While the server has places, a client that logs in gets the process id of its backend. */

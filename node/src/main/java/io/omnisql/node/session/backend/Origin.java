@@ -1,5 +1,6 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.session.pool.RoleFacts;
 import io.omnisql.postgres.client.SessionDefaults;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
@@ -8,7 +9,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * How a PostgreSQL session has begun. A client's later targets must begin like its first, although roles and their defaults may have
@@ -43,9 +43,6 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
     private static final Set<String> TEXT_FORMATS =
             Set.of("client_encoding", "standard_conforming_strings", "DateStyle", "IntervalStyle", "TimeZone");
 
-    /** PostgreSQL limits the size of startup parameters, and does not convert their encoding. */
-    private static final Pattern STARTUP_VALUE = Pattern.compile("[ -~]{0,1000}");
-
     /** Reads the answer to a startup and to {@link #SCRIPT}. */
     static Origin of(Answer greeting) {
         SessionProbe survey = SessionProbe.of(greeting);
@@ -59,9 +56,9 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
         }
         defaults.keySet()
                 .removeAll(Set.of(ROLE_ID, DATABASE_ID, SessionProbe.AUTHORIZATION, SessionProbe.IDLE_TIMEOUT));
-        // A switch to read-only must reach sessions without a backend, which pg_terminate_backend cannot end.
+        // A switch to read-only must show in the next backend; see isReadOnly.
         defaults.remove(SessionProbe.READ_ONLY, "off");
-        defaults.values().removeIf(STARTUP_VALUE.asMatchPredicate().negate());
+        defaults.values().removeIf(value -> !RoleFacts.isStartupValue(value));
         return new Origin(
                 survey.changed().getOrDefault(ROLE_ID, ""),
                 survey.changed().getOrDefault(DATABASE_ID, ""),
@@ -71,6 +68,14 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
     /** Otherwise it matters whether a function was first called before or after a client has turned them on. */
     boolean hasStandardStrings() {
         return !"off".equals(defaults.get(Traces.STANDARD_STRINGS));
+    }
+
+    /**
+     * A switch to read-only is meant to stop all writes once pg_terminate_backend has run. That misses the sessions without a backend, so
+     * they end when their next backend is read-only.
+     */
+    boolean isReadOnly() {
+        return defaults.containsKey(SessionProbe.READ_ONLY);
     }
 
     boolean hasRoleOf(Origin other) {

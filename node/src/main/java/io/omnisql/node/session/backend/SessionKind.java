@@ -10,21 +10,33 @@ import org.jspecify.annotations.Nullable;
 final class SessionKind {
     private final Map<String, String> parameters;
     private final Origin origin;
-    private final long defaults;
+    private final Login login;
     private final Set<String> marks;
     private final int hash;
 
     /**
+     * What the login of a session has fixed.
+     *
+     * @param password see {@link LoginPassword#digest}
+     * @param defaults null if the server has not told them
+     * @param serversDefaults in that case its digest of those that the backend has; otherwise 0
+     */
+    record Login(long password, @Nullable LoginDefaults defaults, long serversDefaults) {}
+
+    /**
      * @param parameters the client's startup parameters, with its role, database and address
-     * @param defaults a digest of the settings of role and database
      * @param marks see {@link Traces#marks}
      */
-    SessionKind(Map<String, String> parameters, Origin origin, long defaults, Set<String> marks) {
+    SessionKind(Map<String, String> parameters, Origin origin, Login login, Set<String> marks) {
         this.parameters = parameters;
         this.origin = origin;
-        this.defaults = defaults;
+        this.login = login;
         this.marks = marks;
-        this.hash = Objects.hash(parameters, origin, defaults, marks);
+        this.hash = Objects.hash(parameters, origin, login, marks);
+    }
+
+    Login login() {
+        return login;
     }
 
     /** This kind with these marks too. */
@@ -34,7 +46,7 @@ final class SessionKind {
         }
         var all = new HashSet<>(marks);
         all.addAll(more);
-        return new SessionKind(parameters, origin, defaults, Set.copyOf(all));
+        return new SessionKind(parameters, origin, login, Set.copyOf(all));
     }
 
     @Override
@@ -42,7 +54,7 @@ final class SessionKind {
         return other == this
                 || (other instanceof SessionKind kind
                         && hash == kind.hash
-                        && defaults == kind.defaults
+                        && login.equals(kind.login)
                         && marks.equals(kind.marks)
                         && parameters.equals(kind.parameters)
                         && origin.equals(kind.origin));

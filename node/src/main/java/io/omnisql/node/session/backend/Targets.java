@@ -46,6 +46,9 @@ public final class Targets {
             "terminating connection: the database of this session was dropped or renamed",
             "Connect again.");
 
+    private static final List<SqlError> FINAL_REFUSALS =
+            List.of(DATABASE_REPLACED, SqlError.ROLE_REPLACED, LoginPassword.CHANGED, LoginDefaults.CHANGED);
+
     /** {@link SessionDefaults} cannot find the settings {@code omnisql.*}. An empty one stands for the node's default. */
     private static final String NO_OWN_DEFAULTS = ClientSettings.NAMES.stream()
             .map(name -> "-c " + ClientSettings.PREFIX + name + "= ")
@@ -102,7 +105,7 @@ public final class Targets {
         }
         var target = new Target(loop, server, owner);
         bySite.put(site, target);
-        return start(target, null, limit);
+        return start(target, null, Map.of(), limit);
     }
 
     /** A target that is not open yet. Its messages and its loss are not the client's before {@link #add}. */
@@ -115,9 +118,10 @@ public final class Targets {
         target.setOwner(event -> owner.handle(event));
     }
 
-    /** Starts the backend. Fails with {@link SqlFailure} if PostgreSQL refuses the client, otherwise if it is unavailable. */
-    Future<Opened> start(Target target, @Nullable Ticket ticket, Duration limit) {
+    /** Starts the backend, with further parameters. Fails with {@link SqlFailure} if PostgreSQL refuses the client, otherwise if it is unavailable. */
+    Future<Opened> start(Target target, @Nullable Ticket ticket, Map<String, String> further, Duration limit) {
         var all = new LinkedHashMap<>(origin == null ? parameters : origin.addTo(parameters));
+        all.putAll(further);
         if (origin == null && !isSuperuser) {
             all.put(Admission.LOGIN, "on");
         }
@@ -150,6 +154,8 @@ public final class Targets {
             throw new SqlFailure(SqlError.ROLE_REPLACED);
         } else if (!origin.database().equals(found.database())) {
             throw new SqlFailure(DATABASE_REPLACED);
+        } else if (found.isReadOnly() && !origin.isReadOnly()) {
+            throw new SqlFailure(LoginDefaults.CHANGED);
         }
         noteVersion(target);
         return new Opened(target, greeting, settings);
@@ -199,6 +205,10 @@ public final class Targets {
         return loop;
     }
 
+    Origin origin() {
+        return Objects.requireNonNull(origin);
+    }
+
     String databaseId() {
         return Objects.requireNonNull(origin).database();
     }
@@ -210,6 +220,11 @@ public final class Targets {
     /** Whether the failure is {@link #DATABASE_REPLACED}. */
     public static boolean isDatabaseReplaced(@Nullable Throwable failure) {
         return failure instanceof SqlFailure refused && refused.error().equals(DATABASE_REPLACED);
+    }
+
+    /** Whether the failure of an opening means that the session cannot go on at that server. */
+    public static boolean endsSession(@Nullable Throwable failure) {
+        return failure instanceof SqlFailure refused && FINAL_REFUSALS.contains(refused.error());
     }
 
     ClusterTime time() {

@@ -13,6 +13,7 @@ import io.omnisql.postgres.protocol.BackendMessage;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -72,8 +73,9 @@ public final class Admission implements PrimarySessions.Gate, AutoCloseable {
     private static Future<Link> admit(Context loop, Place place, Facts found, Supplier<Future<Link>> connect) {
         var admitted =
                 new Control.Admitted(found.mayShare(), place.isReserved(), found.defaults(), found.catalogVersion());
+        Buffer announcement = admitted.encode().appendBuffer(RoleFacts.encode(found.roleAt(Instant.now())));
         return connect.get()
-                .<Link>map(backend -> new AdmittedLink(loop, backend, place, admitted))
+                .<Link>map(backend -> new AdmittedLink(loop, backend, place, announcement))
                 .onFailure(_ -> place.release());
     }
 

@@ -21,10 +21,10 @@ final class AdmittedLink implements Link {
     private int length;
     private int missing;
 
-    AdmittedLink(Context loop, Link backend, BackendLimit.Place place, Control.Admitted admitted) {
+    AdmittedLink(Context loop, Link backend, BackendLimit.Place place, Buffer announcement) {
         this.backend = backend;
         this.place = place;
-        this.announcement = admitted.encode();
+        this.announcement = announcement;
         backend.listen(new FromBackend());
         place.onClaim(waited -> loop.runOnContext(_ -> claim(waited)));
     }

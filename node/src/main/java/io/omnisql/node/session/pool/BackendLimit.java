@@ -2,9 +2,12 @@ package io.omnisql.node.session.pool;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,13 +22,22 @@ final class BackendLimit {
     /** Further places, for administrators. It is PostgreSQL's default of superuser_reserved_connections. */
     static final int RESERVED = 3;
 
+    /** Further places for each {@link Urgency}. */
+    static final int URGENT = 2;
+
+    private enum Quota {
+        ORDINARY,
+        ADMINISTRATORS,
+        ENDS_OF_TRANSACTIONS,
+        INTERVENTIONS
+    }
+
     private record Request(long pool, CompletableFuture<Optional<Place>> answer) {}
 
     private final int placesMax;
     private final Deque<Request> queue = new ArrayDeque<>();
     private final Map<Long, LinkedHashSet<Place>> byPool = new HashMap<>();
-    private int used;
-    private int reserved;
+    private final Map<Quota, Integer> used = new EnumMap<>(Quota.class);
 
     BackendLimit(int placesMax) {
         this.placesMax = placesMax;
@@ -34,16 +46,16 @@ final class BackendLimit {
     /** The right to run one backend. */
     final class Place {
         private final long pool;
-        private final boolean isReserved;
+        private final Quota quota;
         private volatile Consumer<Duration> onClaim = _ -> {};
 
-        private Place(long pool, boolean isReserved) {
+        private Place(long pool, Quota quota) {
             this.pool = pool;
-            this.isReserved = isReserved;
+            this.quota = quota;
         }
 
         boolean isReserved() {
-            return isReserved;
+            return quota != Quota.ORDINARY;
         }
 
         /** The listener learns how long a request of another pool has waited. It runs on any thread, and must not block. */
@@ -59,8 +71,11 @@ final class BackendLimit {
 
     /** The result is empty if there is no place. */
     synchronized CompletableFuture<Optional<Place>> acquire(Ticket ticket, boolean isAdministrator) {
-        if (used < placesMax || (isAdministrator && reserved < RESERVED)) {
-            return CompletableFuture.completedFuture(Optional.of(add(new Place(ticket.pool(), used >= placesMax))));
+        Optional<Quota> free = quotasOf(ticket.urgency(), isAdministrator).stream()
+                .filter(this::hasRoom)
+                .findFirst();
+        if (free.isPresent()) {
+            return CompletableFuture.completedFuture(Optional.of(add(new Place(ticket.pool(), free.get()))));
         }
         boolean waits = switch (ticket.mode()) {
             case TRY -> false;
@@ -76,6 +91,28 @@ final class BackendLimit {
                 .completeOnTimeout(Optional.empty(), WAIT_MAX.toNanos(), TimeUnit.NANOSECONDS)
                 .thenRun(() -> forget(request));
         return request.answer;
+    }
+
+    private static List<Quota> quotasOf(Urgency urgency, boolean isAdministrator) {
+        List<Quota> quotas = new ArrayList<>(List.of(Quota.ORDINARY));
+        switch (urgency) {
+            case NONE -> {}
+            case ENDS_TRANSACTION -> quotas.add(Quota.ENDS_OF_TRANSACTIONS);
+            case INTERVENES -> quotas.add(Quota.INTERVENTIONS);
+        }
+        if (isAdministrator) {
+            quotas.add(Quota.ADMINISTRATORS);
+        }
+        return quotas;
+    }
+
+    private boolean hasRoom(Quota quota) {
+        int limit = switch (quota) {
+            case ORDINARY -> placesMax;
+            case ADMINISTRATORS -> RESERVED;
+            case ENDS_OF_TRANSACTIONS, INTERVENTIONS -> URGENT;
+        };
+        return used.getOrDefault(quota, 0) < limit;
     }
 
     /** Each time another backend carries the claim, because a busy one may not pass it on. */
@@ -111,9 +148,9 @@ final class BackendLimit {
             byPool.remove(place.pool);
         }
         count(place, -1);
-        if (used < placesMax && !queue.isEmpty()) {
+        if (hasRoom(Quota.ORDINARY) && !queue.isEmpty()) {
             Request next = queue.remove();
-            Place granted = add(new Place(next.pool, false));
+            Place granted = add(new Place(next.pool, Quota.ORDINARY));
             if (!next.answer.complete(Optional.of(granted))) {
                 remove(granted);
             }
@@ -121,7 +158,6 @@ final class BackendLimit {
     }
 
     private void count(Place place, int change) {
-        reserved += place.isReserved ? change : 0;
-        used += place.isReserved ? 0 : change;
+        used.merge(place.quota, change, Integer::sum);
     }
 }

@@ -3,10 +3,12 @@ package io.omnisql.node.session.pool;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,9 @@ public final class PoolMachine<B, W> {
 
     private static final long CLAIM_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** The pool asks for a reserved place at most once in this time. */
+    private static final long URGENT_INTERVAL = TimeUnit.MILLISECONDS.toNanos(10);
+
     /** What to do next. The waiter and the backend of a decision have left the machine. */
     public sealed interface Decision<B, W> {}
 
@@ -72,6 +77,13 @@ public final class PoolMachine<B, W> {
     private final TreeSet<Waiting<W>> queue = new TreeSet<>(arrival);
     private final Map<Object, TreeSet<Waiting<W>>> queuesByKind = new HashMap<>();
 
+    /** The urgent ones among the waiting requests, with the times of their last arrival. */
+    private final LinkedHashMap<W, Long> urgent = new LinkedHashMap<>();
+
+    /** The requests that are asking for a reserved place. */
+    private final Set<W> outOfTurn = new HashSet<>();
+
+    private final LinkedHashMap<B, Idle<B>> lent = new LinkedHashMap<>();
     private final LinkedHashMap<B, Idle<B>> abandoned = new LinkedHashMap<>();
     private final LinkedHashMap<B, Idle<B>> idle = new LinkedHashMap<>();
     private final LinkedHashMap<B, Idle<B>> attached = new LinkedHashMap<>();
@@ -86,6 +98,7 @@ public final class PoolMachine<B, W> {
     private long refusedAt;
     private boolean hasClosed;
     private long closedAt;
+    private @Nullable Long urgentStartedAt;
 
     /** The places that this pool has freed since the last refusal. */
     private int freed;
@@ -105,6 +118,11 @@ public final class PoolMachine<B, W> {
         }
     }
 
+    /** A waiting request has an {@link Urgency}. Unless it is served within {@link #GRACE}, it asks for a reserved place. */
+    public void hurry(W waiter, long now) {
+        urgent.put(waiter, now);
+    }
+
     /** Takes the request out of the queue, and returns whether it was there. */
     public boolean withdraw(W waiter) {
         Waiting<W> entry = waiting.remove(waiter);
@@ -112,6 +130,7 @@ public final class PoolMachine<B, W> {
             return false;
         }
         queue.remove(entry);
+        urgent.remove(waiter);
         if (entry.kind != null) {
             TreeSet<Waiting<W>> ofKind = Objects.requireNonNull(queuesByKind.get(entry.kind));
             ofKind.remove(entry);
@@ -139,6 +158,7 @@ public final class PoolMachine<B, W> {
     private Map<B, Idle<B>> listOf(Tie tie) {
         return switch (tie) {
             case ABANDONED -> abandoned;
+            case LENT -> lent;
             case NONE, ANNOUNCED -> idle;
             case ATTACHED -> attached;
             case UNKNOWN -> unknown;
@@ -154,6 +174,7 @@ public final class PoolMachine<B, W> {
     /** A start has ended in another way than by {@link #refused}. */
     public void started(W waiter, boolean hasSucceeded) {
         starts.remove(waiter);
+        outOfTurn.remove(waiter);
         if (probe != null && probe.waiter.equals(waiter)) {
             wasRefused &= !hasSucceeded || probe.mode != Ticket.Mode.TRY;
             probe = null;
@@ -162,10 +183,13 @@ public final class PoolMachine<B, W> {
 
     /** The server had no place for a start. */
     public void refused(W waiter, long now) {
+        boolean wasInTurn = !outOfTurn.contains(waiter);
         started(waiter, false);
-        wasRefused = true;
-        refusedAt = now;
-        freed = 0;
+        if (wasInTurn) { // The others would put off the claims for ever.
+            wasRefused = true;
+            refusedAt = now;
+            freed = 0;
+        }
     }
 
     /** A request of another pool has waited this long for a place. */
@@ -181,11 +205,21 @@ public final class PoolMachine<B, W> {
 
     /** Whether {@link #next} may have a decision later without another input. */
     public boolean dependsOnTime() {
-        return !queue.isEmpty() || !abandoned.isEmpty() || claim != null;
+        return !queue.isEmpty() || !abandoned.isEmpty() || !lent.isEmpty() || claim != null;
     }
 
     /** The next decision; null if there is none now. */
     public @Nullable Decision<B, W> next(long now) {
+        if (!lent.isEmpty()) {
+            freed -= wasRefused ? 1 : 0; // The place is not for other requests.
+            return new Close<>(lent.pollFirstEntry().getKey());
+        }
+        if (isUrgentDue(now)) {
+            W waiter = urgent.firstEntry().getKey();
+            urgentStartedAt = now;
+            outOfTurn.add(waiter);
+            return start(Objects.requireNonNull(waiting.get(waiter)), Ticket.Mode.TRY, now);
+        }
         if (!abandoned.isEmpty() && now - abandoned.firstEntry().getValue().since >= LINGER) {
             return close(abandoned.firstEntry().getValue(), now);
         }
@@ -200,6 +234,13 @@ public final class PoolMachine<B, W> {
             return forClaim;
         }
         return isFull(now) ? whenFull(queue.first(), now) : whenFree(queue.first(), now);
+    }
+
+    private boolean isUrgentDue(long now) {
+        return !urgent.isEmpty()
+                && isFull(now)
+                && now - urgent.firstEntry().getValue() >= GRACE
+                && (urgentStartedAt == null || now - urgentStartedAt >= URGENT_INTERVAL);
     }
 
     private @Nullable Decision<B, W> serve(Claim foreign, long now) {

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pool a random number that identifies the pool
  * @param waited how long the request has waited in its pool
+ * @param urgency release 0.2.0 neither sends nor reads it
  */
-public record Ticket(long pool, Mode mode, Duration waited) {
+public record Ticket(long pool, Mode mode, Duration waited, Urgency urgency) {
     /** The name of the startup parameter. */
     public static final String PARAMETER = Startup.OWN_PREFIX + "ticket";
 
@@ -26,7 +27,7 @@ public record Ticket(long pool, Mode mode, Duration waited) {
 
     /** The value of the parameter. */
     public String text() {
-        return pool + ":" + mode + ":" + waited.toMillis();
+        return pool + ":" + mode + ":" + waited.toMillis() + ":" + urgency;
     }
 
     /** Null for a session without a pool. So is a text that this release cannot read. */
@@ -38,7 +39,8 @@ public record Ticket(long pool, Mode mode, Duration waited) {
                     : new Ticket(
                             Long.parseLong(parts[0]),
                             Mode.valueOf(parts[1]),
-                            Duration.ofMillis(Long.parseLong(parts[2])));
+                            Duration.ofMillis(Long.parseLong(parts[2])),
+                            parts.length > 3 ? Urgency.valueOf(parts[3]) : Urgency.NONE);
         } catch (IllegalArgumentException unknown) {
             return null;
         }

@@ -4,6 +4,8 @@ package io.omnisql.node.session.pool;
 public enum Tie {
     /** Nothing, because the client has left. */
     ABANDONED,
+    /** Nothing. The backend has a reserved place for one urgent request, and must free it. */
+    LENT,
     /** Nothing. The session has moved before, so the client does not know the backend's process id. */
     NONE,
     /** The process id that the client has got at its login. */

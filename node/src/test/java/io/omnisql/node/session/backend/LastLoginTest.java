@@ -17,6 +17,7 @@ class LastLoginTest {
     }
 
     private static SessionKind kindWithDefaults(long defaults) {
-        return new SessionKind(Map.of(), new Origin("role", "database", Map.of()), defaults, Set.of());
+        return new SessionKind(
+                Map.of(), new Origin("role", "database", Map.of()), new SessionKind.Login(0, null, defaults), Set.of());
     }
 }

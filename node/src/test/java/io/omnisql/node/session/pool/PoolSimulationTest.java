@@ -37,6 +37,24 @@ class PoolSimulationTest {
         assertThat(run.longestWait()).isLessThan(Duration.ofSeconds(8));
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void requestsThatReleaseALockGetABackendWhileThoseWhoWaitForItHaveAllOthers(long seed) {
+        var random = new Random(seed);
+        var run = new Run(random, 1 + random.nextInt(10), 1 + random.nextInt(3));
+        for (int i = 20 + random.nextInt(50); i > 0; i--) {
+            run.addClient(random.nextInt(3), Tie.NONE, 1 + random.nextInt(100));
+        }
+        run.run(500 * MILLI);
+        run.lockUntilReleasedBy(1 + random.nextInt(10));
+
+        run.run(3_000 * MILLI);
+
+        assertThat(run.locks).isZero();
+        assertThat(run.reservedPlaces).isZero();
+        assertThat(run.longestWait()).isLessThan(Duration.ofSeconds(3));
+    }
+
     @Test
     void nobodyLosesABackendWhileTheServerHasPlaces() {
         var run = new Run(new Random(1), 100, 2);
@@ -73,8 +91,11 @@ class PoolSimulationTest {
         private final List<Runnable> queued = new ArrayList<>();
         private final PriorityQueue<Event> events =
                 new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::number));
+        private final List<Runnable> blocked = new ArrayList<>();
         private long now;
         private long numbers;
+        private int locks;
+        private int reservedPlaces;
         private long longestWait;
         private int places;
         private int starts;
@@ -83,6 +104,7 @@ class PoolSimulationTest {
         private static final class Backend {
             private Client holder;
             private boolean isIdle;
+            private boolean isReserved;
 
             Backend(Client holder) {
                 this.holder = holder;
@@ -96,6 +118,7 @@ class PoolSimulationTest {
             private final int pauseMillis;
             private @Nullable Backend backend;
             private long waitingSince = -1;
+            private boolean releasesLock;
 
             Client(PoolMachine<Backend, Client> pool, @Nullable Integer kind, Tie tie, int pauseMillis) {
                 this.pool = pool;
@@ -117,6 +140,16 @@ class PoolSimulationTest {
             var client = new Client(pools.get(random.nextInt(pools.size())), kind, tie, pauseMillis);
             clients.add(client);
             after(random.nextInt(100), () -> request(client));
+        }
+
+        /** From now on no ordinary request ends until this many urgent ones have run. They arrive when all backends are taken. */
+        void lockUntilReleasedBy(int requests) {
+            locks = requests;
+            for (int i = 0; i < requests; i++) {
+                var client = new Client(pools.get(random.nextInt(pools.size())), 0, Tie.NONE, Integer.MAX_VALUE);
+                client.releasesLock = true;
+                after(500 + random.nextInt(20), () -> request(client));
+            }
         }
 
         void run(long end) {
@@ -147,10 +180,17 @@ class PoolSimulationTest {
         private void request(Client client) {
             if (client.backend == null) {
                 client.waitingSince = now;
-                client.pool.want(client, client.kind, now);
+                want(client);
             } else {
                 client.pool.busy(client.backend, client.tie);
                 use(client, client.backend);
+            }
+        }
+
+        private void want(Client client) {
+            client.pool.want(client, client.kind, client.waitingSince);
+            if (client.releasesLock) {
+                client.pool.hurry(client, now);
             }
         }
 
@@ -160,11 +200,21 @@ class PoolSimulationTest {
             client.backend = backend;
             backend.holder = client;
             backend.isIdle = false;
-            after(1 + random.nextInt(5), () -> {
-                backend.isIdle = true;
-                client.pool.idle(backend, client.kind, client.tie, now);
+            after(1 + random.nextInt(5), () -> finish(client, backend));
+        }
+
+        private void finish(Client client, Backend backend) {
+            if (locks > 0 && !client.releasesLock) {
+                blocked.add(() -> finish(client, backend));
+                return;
+            }
+            backend.isIdle = true;
+            client.pool.idle(backend, client.kind, backend.isReserved ? Tie.LENT : client.tie, now);
+            if (!client.releasesLock) {
                 after(1 + random.nextInt(client.pauseMillis), () -> request(client));
-            });
+            } else if (--locks == 0) {
+                blocked.forEach(Runnable::run);
+            }
         }
 
         private void decide(PoolMachine<Backend, Client> pool) {
@@ -172,6 +222,7 @@ class PoolSimulationTest {
                 switch (decision) {
                     case PoolMachine.Start<Backend, Client> start -> after(1, () -> admit(start));
                     case PoolMachine.Reuse(Client client, Backend backend) -> {
+                        assertThat(backend.isReserved).isFalse();
                         assertThat(backend.holder.kind).isNotNull().isEqualTo(client.kind);
                         take(backend);
                         reuses++;
@@ -180,7 +231,7 @@ class PoolSimulationTest {
                     case PoolMachine.Close(Backend backend) -> {
                         take(backend);
                         pool.ended();
-                        after(1, this::release);
+                        after(1, backend.isReserved ? () -> reservedPlaces-- : this::release);
                     }
                     case PoolMachine.Survey<Backend, Client> _ -> throw new AssertionError("No tie is unknown");
                 }
@@ -207,6 +258,16 @@ class PoolSimulationTest {
                 grant.run();
                 return;
             }
+            if (client.releasesLock && reservedPlaces < BackendLimit.URGENT) {
+                reservedPlaces++;
+                after(5, () -> {
+                    var backend = new Backend(client);
+                    backend.isReserved = true;
+                    client.pool.started(client, false);
+                    use(client, backend);
+                });
+                return;
+            }
             if (start.mode() == Ticket.Mode.CLAIM) {
                 pools.stream()
                         .filter(pool -> !pool.equals(client.pool))
@@ -216,7 +277,7 @@ class PoolSimulationTest {
             after(start.mode() == Ticket.Mode.TRY ? 0 : BackendLimit.WAIT_MAX.toMillis(), () -> {
                 if (queued.remove(grant)) {
                     client.pool.refused(client, now);
-                    client.pool.want(client, client.kind, client.waitingSince);
+                    want(client);
                 }
             });
         }
