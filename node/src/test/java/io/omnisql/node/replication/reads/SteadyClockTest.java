@@ -35,6 +35,15 @@ class SteadyClockTest {
     }
 
     @Test
+    void countsASuspensionAfterTheSystemTimeWasSetBack() {
+        calendar -= 3_600_000_000_000L;
+        clock.getAsLong();
+        calendar += 900;
+
+        assertThat(clock.getAsLong() - before).isEqualTo(900);
+    }
+
+    @Test
     void changedSystemTimeOnlyIncreasesAges() {
         calendar += 400;
         clock.getAsLong();
