@@ -2,6 +2,7 @@ package io.omnisql.node.replication;
 
 import io.omnisql.base.settings.PostgresVersion;
 import java.net.UnixDomainSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -27,6 +28,15 @@ public interface Primary {
      * before it was decided. The bytes may then leave after a {@link #barrier}. Costs two system calls.
      */
     boolean mayAnswer();
+
+    /** A request begins whose answer will need the lease. A renewal that is due then runs beside the request. */
+    void keepLease();
+
+    /** Whether no later term has opened, so that the answers that were read so far are not stale. Ask after the read. */
+    boolean holdsLease();
+
+    /** Completes when a quorum has confirmed that no later term had opened at the call. Fails after the timeout. */
+    CompletionStage<Void> awaitLease(Duration timeout);
 
     /** Completes when all WAL that was written before the call is decided. Concurrent callers share one flush. */
     CompletionStage<Void> barrier();

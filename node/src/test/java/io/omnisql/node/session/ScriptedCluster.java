@@ -65,6 +65,9 @@ final class ScriptedCluster implements AutoCloseable {
     /** What the leader answers to {@link Primary#mayAnswer}. */
     volatile boolean mayAnswer = true;
 
+    /** The leader holds its lease while this has completed. */
+    volatile CompletableFuture<Void> lease = completedFuture(null);
+
     /** Counts for the sessions that begin later. */
     volatile boolean hasTablespaces;
 
@@ -257,6 +260,19 @@ final class ScriptedCluster implements AutoCloseable {
         @Override
         public boolean mayAnswer() {
             return mayAnswer && equals(primary);
+        }
+
+        @Override
+        public void keepLease() {}
+
+        @Override
+        public boolean holdsLease() {
+            return lease.isDone();
+        }
+
+        @Override
+        public CompletionStage<Void> awaitLease(Duration timeout) {
+            return lease.copy().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
 
         @Override

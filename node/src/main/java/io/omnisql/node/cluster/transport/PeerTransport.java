@@ -59,10 +59,11 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
             urgent.close(reason);
         }
 
-        /** Heartbeats need no order; all other messages keep theirs on one connection. */
+        /** Heartbeats need no order, nor does the question that renews a lease. All other messages keep theirs on one connection. */
         PeerConnection of(Message message) {
             boolean isUrgent = message instanceof Message.HeartbeatRequest
                     || message instanceof Message.HeartbeatReply
+                    || message instanceof Message.ConfirmRound
                     || message instanceof Message.LaterConfiguration;
             return isUrgent ? urgent : bulk;
         }

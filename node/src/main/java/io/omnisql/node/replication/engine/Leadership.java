@@ -137,7 +137,8 @@ final class Leadership {
                     position,
                     source == null ? 0 : source.xmin(),
                     database.slots().report(source == null ? 0 : source.catalogXmin()),
-                    resignation.fitness(status, System.nanoTime()));
+                    resignation.fitness(status, System.nanoTime()),
+                    database.leases().endedTerm());
             var _ = parts.peers()
                     .call(leader, PeerCalls.Kind.STANDBY_REPORT, report.encode(), REPORT_MAX)
                     .thenAccept(collations::received); // After a failure the next report follows soon.

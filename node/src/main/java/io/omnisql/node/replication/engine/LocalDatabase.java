@@ -65,6 +65,7 @@ final class LocalDatabase implements Database {
     private final Listener listener;
     private final DamageMark damage;
     private final LogicalSlots slots;
+    private final Leases leases;
     private final LongAdder earlyWalBytes = new LongAdder();
     private final AtomicInteger servedRewinds = new AtomicInteger();
     private volatile Copy copy;
@@ -116,6 +117,7 @@ final class LocalDatabase implements Database {
         this.snapshots = snapshots;
         this.listener = listener;
         this.slots = slots;
+        this.leases = new Leases(log, parts.replica());
         this.damage = new DamageMark(files.damageFile());
         this.copy = files.copy();
     }
@@ -131,6 +133,10 @@ final class LocalDatabase implements Database {
 
     LogicalSlots slots() {
         return slots;
+    }
+
+    Leases leases() {
+        return leases;
     }
 
     DamageMark damage() {
@@ -301,6 +307,7 @@ final class LocalDatabase implements Database {
         if (current != null) {
             current.endTerm();
         }
+        leases.end();
         slots.roleEnded();
         if (wasOffered) {
             listener.offerChanged();
@@ -457,7 +464,7 @@ final class LocalDatabase implements Database {
 
     @Override
     public void admit(Term term) {
-        primary = Objects.requireNonNull(running).admit(term);
+        primary = Objects.requireNonNull(running).admit(term, leases.begin(term));
         listener.offerChanged();
     }
 

@@ -2,6 +2,7 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.log.replica.ReplicaLoop;
+import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.BaseCandidates;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogEntryCodec;
@@ -100,6 +101,11 @@ final class NodeLog implements Consensus {
         // A report from the time before the first timeline says nothing about data.
         return reports.mostAdvanced(
                 members, progress.decided().point().timelines().isEmpty() ? 0 : 1, System.nanoTime());
+    }
+
+    @Override
+    public boolean isReportedAsEnded(Term term) {
+        return reports.hasEnded(term);
     }
 
     @Override

@@ -195,6 +195,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                         () -> log.progress().decided().point().end(),
                         parts.server().files()::writeBack));
         reads.start(periodic);
+        database.leases().start(periodic);
         snapshots.requestHolds(periodic, log::status);
         clocks.start(periodic);
         new NewPrimaryStatistics(parts.server, database).start(periodic);
@@ -321,7 +322,9 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         if (outcome instanceof ReadOutcome.Ready) {
             contact.confirmed();
         }
-        reads.ended(outcome);
+        if (!database.leases().ended(outcome)) {
+            reads.ended(outcome);
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.engine;
 
+import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.node.replication.role.Fitness;
 import io.omnisql.node.replication.role.LeaderComparison;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,8 @@ final class StandbyReports {
      * @param xmin the oldest transaction that its queries need; 0 for none
      * @param anchor earlier releases neither send nor read it
      * @param fitness null from an earlier release, which also ignores it
+     * @param endedTerm the id of the last term whose lease it has given up; requires a {@code fitness}. Earlier releases ignore it, as
+     *     long as both together have fewer bytes than an anchor
      */
     record Report(
             boolean canLead,
@@ -53,16 +57,18 @@ final class StandbyReports {
             long replayed,
             long xmin,
             AnchorReport anchor,
-            @Nullable Fitness fitness) {
+            @Nullable Fitness fitness,
+            OptionalLong endedTerm) {
         private static final int BYTES = 2 + 2 * Long.BYTES;
 
         Report(boolean canLead, boolean isHealthy, long replayed, long xmin) {
-            this(canLead, isHealthy, replayed, xmin, AnchorReport.NONE, null);
+            this(canLead, isHealthy, replayed, xmin, AnchorReport.NONE, null, OptionalLong.empty());
         }
 
         byte[] encode() {
             byte[] ofAnchor = anchor.encode();
-            var bytes = new byte[BYTES + ofAnchor.length + (fitness == null ? 0 : Fitness.BYTES)];
+            int optionalBytes = (fitness == null ? 0 : Fitness.BYTES) + (endedTerm.isEmpty() ? 0 : Long.BYTES);
+            var bytes = new byte[BYTES + ofAnchor.length + optionalBytes];
             ByteBuffer out = ByteBuffer.wrap(bytes)
                     .put((byte) (canLead ? 1 : 0))
                     .put((byte) (isHealthy ? 1 : 0))
@@ -72,6 +78,7 @@ final class StandbyReports {
             if (fitness != null) {
                 fitness.encode(out);
             }
+            endedTerm.ifPresent(out::putLong);
             return bytes;
         }
 
@@ -83,7 +90,8 @@ final class StandbyReports {
                     in.getLong(),
                     in.getLong(),
                     AnchorReport.decode(in),
-                    Fitness.decode(in));
+                    Fitness.decode(in),
+                    in.remaining() < Long.BYTES ? OptionalLong.empty() : OptionalLong.of(in.getLong()));
         }
     }
 
@@ -120,6 +128,12 @@ final class StandbyReports {
             }
         });
         return followers;
+    }
+
+    /** Whether the node of this term has given up its lease. */
+    synchronized boolean hasEnded(Term term) {
+        Received last = reports.get(term.node());
+        return last != null && last.report.endedTerm.equals(OptionalLong.of(term.id()));
     }
 
     /** Whether this node keeps anchors, but has not reported one that covers the slots. */

@@ -7,6 +7,7 @@ import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.role.LeaderLease;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.PrimaryTuning;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -304,16 +306,18 @@ public final class RunningPrimary implements AutoCloseable {
     }
 
     /** This primary as client sessions see it. */
-    public Primary admit(Term term) {
-        return new Admitted(term);
+    public Primary admit(Term term, LeaderLease lease) {
+        return new Admitted(term, lease);
     }
 
     private final class Admitted implements Primary {
         private final Term term;
+        private final LeaderLease lease;
         private final boolean hasTablespaces;
 
-        Admitted(Term term) {
+        Admitted(Term term, LeaderLease lease) {
             this.term = term;
+            this.lease = lease;
             String[] tablespaces =
                     server.files().data().resolve("pg_tblspc").toFile().list();
             this.hasTablespaces = tablespaces == null || tablespaces.length > 0;
@@ -350,6 +354,21 @@ public final class RunningPrimary implements AutoCloseable {
             } catch (IOException nodeStops) {
                 return false;
             }
+        }
+
+        @Override
+        public void keepLease() {
+            lease.keep();
+        }
+
+        @Override
+        public boolean holdsLease() {
+            return lease.isHeld();
+        }
+
+        @Override
+        public CompletionStage<Void> awaitLease(Duration timeout) {
+            return lease.await().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.role;
 
+import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.omnipaxos.Ballot;
@@ -27,6 +28,9 @@ public interface Consensus {
 
     /** A member whose standby works: {@code wanted}, or the most advanced one if that is null. Empty if there is none. */
     Optional<NodeId> successor(@Nullable NodeId wanted);
+
+    /** Whether the node of this term has reported that its primary answers no client any more. */
+    boolean isReportedAsEnded(Term term);
 
     /** Asks this member to take over the leadership. */
     void transferLeadership(NodeId to);

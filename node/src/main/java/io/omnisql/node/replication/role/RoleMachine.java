@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Brings this node's PostgreSQL into the role that the log demands. Each {@link #step} compares the two and takes the next action.
  *
  * <p>A new leader decides an epoch, lets its standby replay to the end of the log, records the promotion, promotes, checks the new
- * timeline, streams its WAL, and admits clients after a barrier. A deposed leader stops its PostgreSQL at once and rejoins as a standby.
+ * timeline, streams its WAL, and admits clients after a barrier and the end of the former leader's lease. A deposed leader stops its
+ * PostgreSQL at once and rejoins as a standby.
  *
  * <p>One thread calls {@link #step}; any thread may call the other methods.
  */
@@ -54,6 +55,7 @@ public final class RoleMachine {
     private final RandomGenerator random;
     private final Consumer<Step> steps;
     private final Epochs epochs;
+    private final FormerLease formerLease;
     private final Rejoin rejoin;
     private final Timelines timelines;
     private final AtomicReference<@Nullable NodeId> handOverTo = new AtomicReference<>();
@@ -98,6 +100,7 @@ public final class RoleMachine {
         this.random = random;
         this.steps = steps;
         this.epochs = new Epochs(log, random);
+        this.formerLease = new FormerLease(log);
         this.rejoin = new Rejoin(log, database, steps);
         this.timelines = new Timelines(log, database, rejoin);
         this.state = new Stopped(nowNanos, nowNanos, null);
@@ -152,6 +155,7 @@ public final class RoleMachine {
             // In this order: the entries are at least as recent as the status.
             Status status = log.status();
             WalProgress.Stage decided = log.progress().decided();
+            formerLease.observe(status, decided, clock.getAsLong());
             if (state instanceof Stopped stopped) {
                 start(stopped, status, decided, clock.getAsLong());
                 return;
@@ -167,7 +171,7 @@ public final class RoleMachine {
             } else if (successor != null && status.isLeading() && mayShutDown(clock.getAsLong())) {
                 handOver(successor, clock);
             } else if (Epochs.isCurrentLeader(status, decided) && epochs.holds(status, decided)) {
-                lead(status, decided.point());
+                lead(status, decided.point(), clock.getAsLong());
             }
         } catch (IOException e) {
             fail(e, clock);
@@ -301,9 +305,9 @@ public final class RoleMachine {
                         && !streaming.term.equals(point.term()));
     }
 
-    private void lead(Status status, LogPoint point) throws IOException {
+    private void lead(Status status, LogPoint point, long now) throws IOException {
         if (state instanceof Streaming streaming && streaming.epoch == point.epoch()) {
-            open(streaming, status, point);
+            open(streaming, status, point, now);
             return;
         }
         OptionalLong from = timelines.streamStart(status.promise(), point);
@@ -322,11 +326,14 @@ public final class RoleMachine {
     }
 
     /** After a crash recovery undecided commits are visible, so no client is admitted before the barrier. */
-    private void open(Streaming streaming, Status status, LogPoint point) throws IOException {
+    private void open(Streaming streaming, Status status, LogPoint point, long now) throws IOException {
         if (streaming.barrier.isCompletedExceptionally()) {
             throw new IOException("The primary's first barrier failed", streaming.barrier.exceptionNow());
         }
-        if (streaming.admission == Admission.WAITING && streaming.barrier.isDone() && hasSecondCopy(status, point)) {
+        if (streaming.admission == Admission.WAITING
+                && streaming.barrier.isDone()
+                && hasSecondCopy(status, point)
+                && formerLease.isOver(status, now)) {
             steps.accept(Step.TIMELINE_DECIDED);
             log.append(status.promise(), new LogEntry.Open(point.epoch(), streaming.term));
             state = new Streaming(streaming.epoch, streaming.term, streaming.barrier, Admission.PROPOSED);

@@ -52,6 +52,8 @@ public sealed interface Control {
      * @param showsIds whether rows and messages of the transaction may contain new transaction ids. Earlier releases ignore its bit
      * @param commitsAsynchronously whether other sessions may see its commit before that is decided; requires {@code needsBarrier}.
      *     Earlier releases ignore its bit
+     * @param mayBeStale whether the answers leave without the leader's lease, although the request {@code needsMajority}. Earlier
+     *     releases ignore it
      * @param timeout how long the request may wait for a majority
      * @param watch what the request's transaction logs; null for nothing
      */
@@ -62,9 +64,32 @@ public sealed interface Control {
             boolean usesSlots,
             boolean showsIds,
             boolean commitsAsynchronously,
+            boolean mayBeStale,
             Duration timeout,
             @Nullable Watch watch)
             implements Control {
+        /** For a request whose answers need the lease if it needs a majority. */
+        public Start(
+                boolean needsConfirmation,
+                boolean needsBarrier,
+                boolean needsMajority,
+                boolean usesSlots,
+                boolean showsIds,
+                boolean commitsAsynchronously,
+                Duration timeout,
+                @Nullable Watch watch) {
+            this(
+                    needsConfirmation,
+                    needsBarrier,
+                    needsMajority,
+                    usesSlots,
+                    showsIds,
+                    commitsAsynchronously,
+                    false,
+                    timeout,
+                    watch);
+        }
+
         /** For a request that needs neither a wait before it nor a barrier after it. */
         public static Start plain(boolean needsMajority, Duration timeout, @Nullable Watch watch) {
             return new Start(false, false, needsMajority, false, false, false, timeout, watch);
@@ -79,6 +104,7 @@ public sealed interface Control {
                     usesSlots,
                     showsIds,
                     commitsAsynchronously,
+                    mayBeStale,
                     timeout,
                     null);
         }
@@ -189,16 +215,7 @@ public sealed interface Control {
             case 'B' -> new CancelAtStandby(run(in, at), CancelKey.at(in, at + 2 * Long.BYTES));
             case 'A' -> new Replayed(in.getLong(at), in.getLong(at + Long.BYTES));
             case 'c' -> new CancelSession(CancelKey.at(in, at));
-            case 's' ->
-                new Start(
-                        bit(in, 0),
-                        bit(in, 1),
-                        bit(in, 2),
-                        bit(in, 1) && !bit(in, 3),
-                        bit(in, 4),
-                        bit(in, 5),
-                        Duration.ofMillis(in.getLong(at + 1)),
-                        watch(in, Messages.text(in, at + 1 + Long.BYTES)));
+            case 's' -> start(in, at);
             case 'a' ->
                 new Applied(
                         in.getLong(at),
@@ -237,7 +254,28 @@ public sealed interface Control {
                         kind == Watch.Kind.NOTIFYING_COMMIT || isInBlock))
                 .appendLong(start.timeout.toMillis())
                 .appendString(watch == null ? "" : watch.id);
-        return isInBlock ? out.appendByte((byte) 0).appendByte(bits(kind == Watch.Kind.INSERT_IN_BLOCK)) : out;
+        // After the id, earlier releases read only the last byte.
+        return isInBlock || start.mayBeStale
+                ? out.appendByte((byte) 0)
+                        .appendByte(bits(start.mayBeStale))
+                        .appendByte(bits(kind == Watch.Kind.INSERT_IN_BLOCK))
+                : out;
+    }
+
+    private static Start start(Buffer in, int at) {
+        int idAt = at + 1 + Long.BYTES;
+        String id = Messages.text(in, idAt);
+        int furtherBitsAt = idAt + id.length() + 1;
+        return new Start(
+                bit(in, 0),
+                bit(in, 1),
+                bit(in, 2),
+                bit(in, 1) && !bit(in, 3),
+                bit(in, 4),
+                bit(in, 5),
+                furtherBitsAt < in.length() - 1 && (in.getByte(furtherBitsAt) & 1) != 0,
+                Duration.ofMillis(in.getLong(at + 1)),
+                watch(in, id));
     }
 
     private static @Nullable Watch watch(Buffer start, String id) {

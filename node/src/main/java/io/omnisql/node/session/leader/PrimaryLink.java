@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A session of this node's primary, for a client of this or another node. It speaks PostgreSQL's protocol with {@link Control} messages,
- * and lets an answer leave only when it depends on no undecided WAL. Event loop only.
+ * and lets an answer leave only when it depends on no undecided WAL and is not stale. Event loop only.
  */
 final class PrimaryLink implements Link {
     private static final Logger LOG = Logger.getLogger(PrimaryLink.class);
@@ -42,7 +42,7 @@ final class PrimaryLink implements Link {
     private static final String WITH_VALUES = "DdVNE";
 
     /** A confirmation may take this long on a busy, healthy cluster. Giving it up costs the client its transaction. */
-    private static final Duration ERROR_WAIT_MIN = Duration.ofSeconds(1);
+    private static final Duration CONFIRMATION_WAIT_MIN = Duration.ofSeconds(1);
 
     private final Context loop;
     private final PrimarySessions.Tenure tenure;
@@ -90,9 +90,11 @@ final class PrimaryLink implements Link {
 
     private static final class Running {
         private final long startNanos = System.nanoTime();
+        private final ShownData shown = new ShownData();
         private Duration timeout = Duration.ZERO;
         private boolean needsBarrier;
         private boolean needsMajority;
+        private boolean needsLease;
         private boolean usesSlots;
         private boolean commitsAsynchronously;
         /** Whether its answers so far may contain undecided transaction ids. */
@@ -104,6 +106,15 @@ final class PrimaryLink implements Link {
         private @Nullable WatchedCommit watched;
         /** The status of its ReadyForQuery; 0 until that has arrived. */
         private char status;
+
+        /** Whether its answers since the last call need the lease. The commit of a watched write shows its leader to be current. */
+        boolean takeLeasedAnswers() {
+            return shown.take() && needsLease && (watched == null || status == 0);
+        }
+
+        Duration confirmationWait() {
+            return timeout.compareTo(CONFIRMATION_WAIT_MIN) > 0 ? timeout : CONFIRMATION_WAIT_MIN;
+        }
     }
 
     PrimaryLink(Context loop, PrimarySessions.Tenure tenure, Link postgres, boolean isRelayed, ChoreVisit visit) {
@@ -240,6 +251,10 @@ final class PrimaryLink implements Link {
         if (start.needsMajority()) {
             stall.start(start.timeout());
         }
+        if (start.needsMajority() && !start.mayBeStale()) {
+            running.needsLease = true;
+            primary.keepLease();
+        }
         if (start.usesSlots()) {
             Future<Void> prepared = Stages.onLoop(loop, tenure.replication().prepareSlots());
             admitAfter(
@@ -290,8 +305,9 @@ final class PrimaryLink implements Link {
         if (hasUndecidedIds && running != null && WITH_VALUES.indexOf(frame.type()) >= 0) {
             running.showsIds = true;
         }
-        if (running != null && running.needsMajority && mayDependOnData(frame)) {
-            running.hasUnconfirmedError = true;
+        if (running != null) {
+            running.shown.add(frame);
+            running.hasUnconfirmedError |= running.needsMajority && mayDependOnData(frame);
         }
         if (BackendMessage.isFatal(frame) || running == null || running.status != 0) {
             frame.passTo(toClient);
@@ -311,7 +327,7 @@ final class PrimaryLink implements Link {
         return !state.matches("5[37]...") && !WrongGroup.matches(state, BackendMessage.field(frame.bytes(), 'M'));
     }
 
-    /** Lets the answers leave that have been read so far, at once or after a barrier. */
+    /** Lets the answers leave that have been read so far, at once or after a confirmation or a barrier. */
     private void release() {
         if (state == State.CLOSING) {
             lose(false);
@@ -332,7 +348,8 @@ final class PrimaryLink implements Link {
         boolean needsBarrier =
                 backendEnd.isTerminated() || (running != null && (running.needsBarrier || running.showsIds));
         boolean isDecided = !needsBarrier && tenure.commits().areDecided() && primary.mayAnswer();
-        if (isDecided && (running == null || !running.hasUnconfirmedError)) {
+        Future<Void> confirmed = confirmAnswers(isDecided);
+        if (isDecided && confirmed.succeeded()) {
             deliver(toClient, status, isCut);
             return;
         }
@@ -341,7 +358,6 @@ final class PrimaryLink implements Link {
         }
         var held = new Outbox();
         held.add(toClient.take());
-        Future<Void> confirmed = confirmError();
         barrier = isDecided ? confirmed : confirmed.compose(_ -> Stages.onLoop(loop, startBarrier()));
         setPaused(isPaused);
         var _ = barrier.onFailure(ended -> lose(confirmed.failed() && tenure.isCurrent()))
@@ -351,12 +367,19 @@ final class PrimaryLink implements Link {
                 });
     }
 
-    private Future<Void> confirmError() {
-        if (running == null || !running.hasUnconfirmedError) {
+    /** Completes when the answers so far are known not to be stale. The barrier that follows undecided ones proves that too. */
+    private Future<Void> confirmAnswers(boolean areDecided) {
+        if (running == null) {
             return Future.succeededFuture();
         }
-        running.hasUnconfirmedError = false;
-        return confirmation(running.timeout.compareTo(ERROR_WAIT_MIN) > 0 ? running.timeout : ERROR_WAIT_MIN);
+        boolean needsLease = running.takeLeasedAnswers() && areDecided;
+        if (running.hasUnconfirmedError) {
+            running.hasUnconfirmedError = false;
+            return confirmation(running.confirmationWait());
+        }
+        return needsLease && !primary.holdsLease()
+                ? Stages.onLoop(loop, primary.awaitLease(running.confirmationWait()))
+                : Future.succeededFuture();
     }
 
     private CompletionStage<Void> startBarrier() {

@@ -2,6 +2,7 @@ package io.omnisql.node.replication.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.engine.StandbyReports.Report;
 import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.node.replication.role.Fitness;
@@ -9,6 +10,7 @@ import io.omnisql.node.replication.slots.AnchorReport;
 import io.omnisql.omnipaxos.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class StandbyReportsTest {
@@ -35,11 +37,26 @@ class StandbyReportsTest {
     }
 
     @Test
+    void formerLeaderReportsTheEndOfItsTermWithAndWithoutAnAnchor() {
+        var fitness = new Fitness(2, Duration.ofMillis(3), true);
+        for (var anchor : List.of(AnchorReport.NONE, new AnchorReport(AnchorReport.Coverage.COMPLETE, 1, 2, 3))) {
+            var report = new Report(true, true, 100, 0, anchor, fitness, OptionalLong.of(7));
+
+            reports.received(A, Report.decode(report.encode()), 0);
+
+            assertThat(Report.decode(report.encode())).isEqualTo(report);
+            assertThat(reports.hasEnded(new Term(A, 7))).isTrue();
+            assertThat(reports.hasEnded(new Term(A, 8))).isFalse();
+            assertThat(reports.hasEnded(new Term(B, 7))).isFalse();
+        }
+    }
+
+    @Test
     void fitnessTravelsWithAndWithoutAnAnchorAndEarlierReleasesIgnoreIt() {
         var fitness = new Fitness(2, Duration.ofMillis(3), true);
         for (var anchor : List.of(AnchorReport.NONE, new AnchorReport(AnchorReport.Coverage.COMPLETE, 1, 2, 3))) {
-            var report = new Report(true, true, 100, 0, anchor, fitness);
-            var ofEarlierRelease = new Report(true, true, 100, 0, anchor, null);
+            var report = new Report(true, true, 100, 0, anchor, fitness, OptionalLong.empty());
+            var ofEarlierRelease = new Report(true, true, 100, 0, anchor, null, OptionalLong.empty());
 
             assertThat(Report.decode(report.encode())).isEqualTo(report);
             assertThat(Report.decode(ofEarlierRelease.encode())).isEqualTo(ofEarlierRelease);

@@ -11,6 +11,7 @@ import io.omnisql.node.replication.decided.LogEntryCodec;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.role.LeaderLease;
 import io.omnisql.node.replication.standby.WalSource;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.node.replication.wal.WalFiles;
@@ -81,7 +82,7 @@ class RunningPrimaryTest {
         append(new LogEntry.NewTimeline(EPOCH, new Timeline(1, start, UUID.randomUUID(), systemId)));
         running.stream(EPOCH, start, this::append);
         running.barrier().get(SOON.toSeconds(), TimeUnit.SECONDS);
-        primary = running.admit(new Term(SELF, 1));
+        primary = running.admit(new Term(SELF, 1), new LeaderLease(System::nanoTime, CompletableFuture::new));
         await().atMost(SOON).until(() -> {
             running.standbys(StandbyLag.NONE, 0);
             return observer.single(

@@ -102,7 +102,7 @@ final class Faults {
     }
 
     private void inject(NodeProcess victim) {
-        switch (cluster.random.nextInt(16)) {
+        switch (cluster.random.nextInt(18)) {
             case 0, 1, 2 -> crash(victim);
             case 3 -> cluster.processes().forEach(this::crash);
             case 4, 5, 6 -> crashPostgres(victim);
@@ -110,6 +110,8 @@ final class Faults {
             case 10, 11 -> cluster.anyOf(cluster.processes()).log.input(OmniPaxos::tryBecomeLeader);
             case 12 -> handOver(victim);
             case 13 -> damageStandby(cluster.anyOf(cluster.nodes));
+            case 14 -> victim.pause(cluster.random.nextInt(STALL_MILLIS_MAX));
+            case 15 -> replaceUnnoticed(victim.node);
             default -> changeMembers(victim);
         }
     }
@@ -158,6 +160,12 @@ final class Faults {
                 cluster.healLinks();
             }
         });
+    }
+
+    /** Another node stands at once, as after a broken connection, so the victim's lease lasts beyond the election. */
+    private void replaceUnnoticed(Node victim) {
+        partition(victim);
+        cluster.anyOf(cluster.processes()).log.input(OmniPaxos::tryBecomeLeader);
     }
 
     private void handOver(NodeProcess leader) {

@@ -108,10 +108,12 @@ final class LivenessChecker {
         }
         Term term = term();
         int acknowledged = clients.acknowledged();
+        int reads = leader().lease.answersAtOnce();
         long end = cluster.checker.point().end();
         scheduler.pass(1_000);
         return hasAllRoles()
                 && term.equals(term())
+                && leader().lease.answersAtOnce() > reads
                 && clients.acknowledged() > acknowledged
                 && cluster.processes().stream()
                         .allMatch(each -> each.log.progress().applied().point().end() > end);

@@ -24,6 +24,7 @@ class MutantsTest {
                         inTheFeedOfStandbys(),
                         inPromotions(),
                         inTerms(),
+                        inLeases(),
                         inRejoins(),
                         afterPowerCuts(),
                         inSnapshots(),
@@ -156,6 +157,42 @@ class MutantsTest {
                         "a node does not notice that its PostgreSQL has failed",
                         "role/RoleMachine",
                         "database.checkRunning();",
+                        ""));
+    }
+
+    private static List<Mutant> inLeases() {
+        return List.of(
+                new Mutant(
+                        "a term opens during the former leader's lease",
+                        "role/RoleMachine",
+                        "&& formerLease.isOver(status, now)",
+                        ""),
+                new Mutant(
+                        "the wait for the former lease has no margin for the rates of clocks",
+                        "role/FormerLease",
+                        ".plus(LeaderLease.DURATION.dividedBy(4))",
+                        ""),
+                new Mutant(
+                        "the wait for the former lease counts from an earlier election",
+                        "role/FormerLease",
+                        "&& election.ballot.equals(status.promise())",
+                        ""),
+                new Mutant(
+                        "any former term counts as ended", "role/FormerLease", "log.isReportedAsEnded(former)", "true"),
+                new Mutant(
+                        "a lease counts from the quorum's answer",
+                        "role/LeaderLease",
+                        "confirmedNanos = askedNanos;",
+                        "confirmedNanos = clock.getAsLong();"),
+                new Mutant(
+                        "a read index from the successor renews the lease",
+                        "role/Confirmations",
+                        "&& status.promise().equals(question.ballot)",
+                        ""),
+                new Mutant(
+                        "a failed confirmation renews the lease",
+                        "role/Confirmations",
+                        "outcome instanceof ReadOutcome.Ready &&",
                         ""));
     }
 

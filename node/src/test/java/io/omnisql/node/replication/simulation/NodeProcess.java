@@ -9,7 +9,10 @@ import io.omnisql.node.replication.role.Step;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.OmniPaxos;
 import io.omnisql.omnipaxos.Status;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
@@ -21,11 +24,20 @@ final class NodeProcess {
     final SimulatedConsensus log;
     final SimulatedDatabase database;
     final RoleMachine machine;
+    final SimulatedLease lease;
 
     /** The steps of the role machine since this set was last cleared. */
     final Set<Step> steps = EnumSet.noneOf(Step.class);
 
     private final Cluster cluster;
+
+    /** The events that have become due during a pause, in their order. */
+    private final Deque<Runnable> backlog = new ArrayDeque<>();
+
+    /** How fast the clock of this machine runs. */
+    private final double clockRate;
+
+    private boolean isPaused;
     private boolean isAlive = true;
     private boolean isInStep;
     private long transferMillis;
@@ -42,14 +54,23 @@ final class NodeProcess {
     NodeProcess(Cluster cluster, Node node) {
         this.cluster = cluster;
         this.node = node;
+        this.clockRate = cluster.anyOf(List.of(0.9, 1.0, 1.1));
         this.log = new SimulatedConsensus(cluster, this, node, engine);
         this.database = new SimulatedDatabase(cluster, this);
-        this.machine = new RoleMachine(log, database, cluster.random.split(), this::done, cluster.scheduler.nanos());
+        this.machine = new RoleMachine(log, database, cluster.random.split(), this::done, nanos());
+        this.lease = new SimulatedLease(cluster, this);
+    }
+
+    /** The time by the clock of this machine. */
+    long nanos() {
+        return (long) (clockRate * cluster.scheduler.nanos());
     }
 
     void start() {
         repeat(() -> 50, () -> log.input(OmniPaxos::tick));
         repeat(() -> 100, this::checkLeadership);
+        repeat(() -> 50, lease::tick);
+        repeat(() -> 1 + cluster.random.nextInt(80), lease::read);
         repeat(() -> 1 + cluster.random.nextInt(40), database::advance);
         repeat(() -> 1 + cluster.random.nextInt(machine.activity() == Activity.PROMOTING ? 20 : 80), this::step);
     }
@@ -61,13 +82,35 @@ final class NodeProcess {
         });
     }
 
-    /** Schedules an action that a crash cancels. */
+    /** Schedules an action that a crash cancels and a pause delays. */
     void after(long millis, Runnable action) {
         cluster.scheduler.after(millis, () -> {
-            if (isAlive) {
+            if (isPaused || !backlog.isEmpty()) {
+                backlog.add(action);
+            } else if (isAlive) {
                 action.run();
             }
         });
+    }
+
+    /** Stops the machine for this long, while its clock goes on. */
+    void pause(int millis) {
+        if (!isPaused) {
+            cluster.scheduler.trace(node, "pauses for " + millis + " ms");
+            isPaused = true;
+            cluster.scheduler.after(millis, () -> {
+                isPaused = false;
+                catchUp();
+            });
+        }
+    }
+
+    /** Each action is an event of its own, because it may block. */
+    private void catchUp() {
+        if (isAlive && !isPaused && !backlog.isEmpty()) {
+            cluster.scheduler.after(0, this::catchUp);
+            backlog.remove().run();
+        }
     }
 
     boolean isAlive() {
@@ -85,7 +128,7 @@ final class NodeProcess {
     private void step() {
         isInStep = true;
         try {
-            machine.step(cluster.scheduler::nanos);
+            machine.step(this::nanos);
         } catch (Crashed _) {
             cluster.scheduler.trace(node, "has not finished its step");
         }
@@ -142,7 +185,11 @@ final class NodeProcess {
         if (leader != null && !leader.equals(node.id)) {
             long position = node.copy.mayContinue(point) ? point.end() : database.replayed();
             byte[] report = EngineParts.report(machine.canLead(), machine.failure() == null, position, database.xmin());
-            cluster.send(node.id, leader, to -> to.engine.received(node.id, report, cluster.scheduler.nanos()));
+            Term ended = lease.ended();
+            cluster.send(node.id, leader, to -> {
+                to.engine.received(node.id, report, cluster.scheduler.nanos());
+                to.log.reportAsEnded(ended);
+            });
         }
         PrimaryRun primary = database.primary();
         if (primary != null) {

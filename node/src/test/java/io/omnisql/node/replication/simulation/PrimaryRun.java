@@ -155,6 +155,7 @@ final class PrimaryRun implements PostgresRun {
 
     @Override
     public void crash() {
+        process.lease.end();
         if (written > flushed && cluster.faults.strikes(0.7)) {
             loseUnflushedWal();
             return;
@@ -234,6 +235,7 @@ final class PrimaryRun implements PostgresRun {
     void admit(Term admitted) {
         cluster.checker.admitted(process.node, admitted, recovered);
         term = admitted;
+        process.lease.begin(admitted);
     }
 
     /** The term in which clients are admitted; null if they are not. */
@@ -261,6 +263,7 @@ final class PrimaryRun implements PostgresRun {
     /** Cuts the sessions and writes the record of a clean shutdown. */
     void beginShutdown() {
         term = null;
+        process.lease.end();
         openTransactions.clear();
         commits.clear();
         checkpoint();

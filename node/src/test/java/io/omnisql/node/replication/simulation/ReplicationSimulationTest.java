@@ -2,10 +2,13 @@ package io.omnisql.node.replication.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.role.LeaderLease;
 import io.omnisql.node.replication.role.Step;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.simulation.SimulatedLog;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +78,45 @@ class ReplicationSimulationTest {
         folder.rejectsWal = true;
 
         new LivenessChecker(cluster, clients).run();
+    }
+
+    @Test
+    void successorWaitsForTheLeaseOfALostLeaderButNotForThatOfAHandover() {
+        long leaseMillis = LeaderLease.DURATION.toMillis();
+
+        assertThat(fastestOpening(NodeProcess::crash)).isGreaterThan(leaseMillis);
+        assertThat(fastestOpening(leader ->
+                        leader.machine.handOver(leader.log.successor(null).orElseThrow())))
+                .isLessThan(leaseMillis);
+    }
+
+    /** A promotion often takes longer than the lease, so only the fastest of several shows the wait. */
+    private static long fastestOpening(Consumer<NodeProcess> change) {
+        return LongStream.rangeClosed(1, 20)
+                .map(seed -> {
+                    var cluster = new Cluster(new Scenario(seed, 3, 0, true, false, 1_000, 0, 0, 0, 0, 0, 3, 10));
+                    cluster.nodes.forEach(cluster::start);
+                    cluster.scheduler.pass(5_000);
+                    NodeProcess leader = leaderOf(cluster);
+                    change.accept(leader);
+                    return millisFromElectionToTerm(cluster, leader);
+                })
+                .min()
+                .orElseThrow();
+    }
+
+    private static long millisFromElectionToTerm(Cluster cluster, NodeProcess former) {
+        Term before = cluster.checker.latestTerm();
+        assertThat(cluster.scheduler.await(
+                        5_000,
+                        () -> cluster.processes().stream()
+                                .anyMatch(each -> !each.equals(former)
+                                        && each.log.status().isLeading())))
+                .isTrue();
+        long elected = cluster.scheduler.now();
+        assertThat(cluster.scheduler.await(5_000, () -> !Objects.equals(before, cluster.checker.latestTerm())))
+                .isTrue();
+        return cluster.scheduler.now() - elected;
     }
 
     private static NodeProcess leaderOf(Cluster cluster) {

@@ -37,6 +37,7 @@ final class SafetyChecker {
     private final Map<WalRecord, Write> commits = new HashMap<>();
     private final Set<Integer> committedNumbers = new HashSet<>();
     private final Set<Term> terms = new HashSet<>();
+    private @Nullable Term latestTerm;
     private boolean hadSingleMember;
 
     @FormatMethod
@@ -63,6 +64,7 @@ final class SafetyChecker {
             reference.add(slot, List.of(entry));
             LogPoint point = reference.decided().point();
             pointsByIndex.add(point);
+            latestTerm = point.term() == null ? latestTerm : point.term();
             hadSingleMember |=
                     entry instanceof Entry.StopSign stop && stop.next().quorum().accept() == 1;
             if (point.end() != before.end()) {
@@ -136,6 +138,12 @@ final class SafetyChecker {
     void admitted(Node node, Term term, @Nullable WalRecord recovered) {
         check(isDecided(recovered), "%s admits clients while undecided WAL is visible", node);
         check(terms.add(term), "%s resumes a term", node);
+    }
+
+    /** The last term whose opening is decided. */
+    @Nullable
+    Term latestTerm() {
+        return latestTerm;
     }
 
     /** Whether one node alone could decide at some time. */

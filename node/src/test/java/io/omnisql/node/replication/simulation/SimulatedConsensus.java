@@ -3,6 +3,7 @@ package io.omnisql.node.replication.simulation;
 import static io.omnisql.node.replication.simulation.SafetyChecker.check;
 
 import io.omnisql.base.settings.PostgresVersion;
+import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogEntryCodec;
 import io.omnisql.node.replication.decided.LogPoint;
@@ -22,8 +23,10 @@ import io.omnisql.omnipaxos.SnapshotMark;
 import io.omnisql.omnipaxos.Status;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,7 @@ final class SimulatedConsensus implements Consensus {
     private final Node node;
     private final LogDisk written;
     private final Deque<Batch> pending = new ArrayDeque<>();
+    private final Set<Term> endedTerms = new HashSet<>();
     private final OmniPaxos core;
     private final WalProgress progress;
     private Status status;
@@ -116,6 +120,7 @@ final class SimulatedConsensus implements Consensus {
             }
         }
         output.snapshotsRequired().forEach(each -> snapshotRequired = Math.max(snapshotRequired, each.minimumIndex()));
+        output.reads().forEach(process.lease.confirmations::ended);
         input(_ -> {});
     }
 
@@ -244,6 +249,18 @@ final class SimulatedConsensus implements Consensus {
                 .toList();
         return process.engine.mostAdvanced(
                 members, progress.decided().point().timelines().isEmpty() ? 0 : 1, cluster.scheduler.nanos());
+    }
+
+    /** Takes the last ended term from the report of a peer. */
+    void reportAsEnded(@Nullable Term term) {
+        if (term != null) {
+            endedTerms.add(term);
+        }
+    }
+
+    @Override
+    public boolean isReportedAsEnded(Term term) {
+        return endedTerms.contains(term);
     }
 
     @Override
