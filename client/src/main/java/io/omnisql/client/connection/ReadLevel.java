@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum ReadLevel {
     /** The connected node's own state, possibly stale. */
     LOCAL,
-    /** The leader's state. It is stale only while a deposed leader does not know yet that it was deposed. */
+    /** The leader's state, under its lease. It is never stale while the clocks of the members run at about the same rate. */
     LEADER,
     /** The read sees every write that was acknowledged before the read began. */
     LINEARIZABLE;

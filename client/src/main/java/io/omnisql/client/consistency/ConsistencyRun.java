@@ -19,10 +19,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** Runs a consistency workload, records its history, reads the final state at every node, and checks the history. */
 public final class ConsistencyRun {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
+    private static final int DRAWS_FOR_A_READ_MAX = 100;
 
     private final WorkloadKind kind;
     private final ConsistencySettings settings;
@@ -60,7 +62,7 @@ public final class ConsistencyRun {
             operations = history.operations();
         }
         List<String> violations = new ArrayList<>(
-                workload.violations(operations, settings.session().readLevel() == ReadLevel.LINEARIZABLE));
+                workload.violations(operations, settings.session().readLevel() != ReadLevel.LOCAL));
         violations.addAll(unread);
         if (operations.stream().noneMatch(ConsistencyRun::isAcknowledgedWrite)) {
             violations.add("No write was acknowledged, so nothing was checked");
@@ -113,7 +115,7 @@ public final class ConsistencyRun {
         List<Future<?>> workers = new ArrayList<>();
         long startNanos = System.nanoTime();
         try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (int i = 0; i < settings.processes(); i++) {
+            for (int i = 0; i < sessions(); i++) {
                 int worker = i;
                 workers.add(executor.submit(() -> {
                     work(worker, startNanos, history);
@@ -126,6 +128,24 @@ public final class ConsistencyRun {
         }
     }
 
+    /**
+     * At level leader each target gets a further session that only reads. The others would hardly ever read at a former leader, because they
+     * hang in their first write there.
+     */
+    private int sessions() {
+        boolean hasReaders = settings.session().readLevel() == ReadLevel.LEADER;
+        return settings.processes() + (hasReaders ? settings.session().targets().size() : 0);
+    }
+
+    /** Empty if the workload has nothing to read yet. */
+    private Optional<Call> nextCall(int worker, SplittableRandom random) {
+        long number = numbers.getAndIncrement();
+        return Stream.generate(() -> workload.next(number, random))
+                .limit(DRAWS_FOR_A_READ_MAX)
+                .filter(call -> worker < settings.processes() || !call.isWrite())
+                .findFirst();
+    }
+
     private void work(int worker, long startNanos, History history) throws IOException {
         SplittableRandom random = new SplittableRandom(settings.seed() * 1_000_003 + worker);
         long endNanos = startNanos + settings.duration().toNanos();
@@ -135,7 +155,11 @@ public final class ConsistencyRun {
             while (!isStopped && System.nanoTime() - endNanos < 0 && history.size() < settings.operationsMax()) {
                 await(Math.min(turn, endNanos));
                 turn = Math.max(turn, System.nanoTime() - pauseNanos()) + pauseNanos();
-                Operation operation = perform(process, session, workload.next(numbers.getAndIncrement(), random));
+                Optional<Call> call = nextCall(worker, random);
+                if (call.isEmpty()) {
+                    continue;
+                }
+                Operation operation = perform(process, session, call.get());
                 history.add(operation);
                 workload.ended(operation);
                 if (isAcknowledgedWrite(operation)) {
@@ -147,9 +171,7 @@ public final class ConsistencyRun {
     }
 
     private long pauseNanos() {
-        return settings.operationsPerSecond() == 0
-                ? 0
-                : Math.round(1e9 * settings.processes() / settings.operationsPerSecond());
+        return settings.operationsPerSecond() == 0 ? 0 : Math.round(1e9 * sessions() / settings.operationsPerSecond());
     }
 
     private Operation perform(long process, NodeSession session, Call call) {

@@ -2,6 +2,7 @@ package io.omnisql.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.client.connection.ReadLevel;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks the histories of all consistency workloads, with linearizable reads at every node, during faults. {@code
+ * Checks the histories of all consistency workloads, with reads at every node, during faults. {@code
  * -Dseed=N} repeats the order of the faults and the choices of the clients.
  */
 @Tag("long")
@@ -85,6 +86,23 @@ class ConsistencyIT {
             }
             faults.getFirst().accept(cluster.followers().get(random.nextInt(2)));
             histories.awaitProgress();
+        });
+    }
+
+    @Test
+    void readsAtLevelLeaderAreNeverStaleUnderPausesAndCutLinks() throws Exception {
+        var atLeader = new Histories(cluster, cluster.ids(), ReadLevel.LEADER, SEED);
+
+        atLeader.checkDuring(WriteRetry.NEVER, () -> {
+            for (Consumer<TestNode> fault :
+                    List.<Consumer<TestNode>>of(node -> cluster.isolate(node.id()), TestNode::pause)) {
+                TestNode former = cluster.leader();
+                fault.accept(former);
+                var _ = cluster.awaitLeaderOtherThan(former.id());
+                atLeader.awaitProgress();
+                cluster.recover();
+                atLeader.awaitProgress();
+            }
         });
     }
 

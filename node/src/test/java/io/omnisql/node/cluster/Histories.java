@@ -28,7 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
-/** One run of all consistency workloads, with linearizable reads at every node. */
+/** One run of all consistency workloads, with reads at every node that must not be stale. */
 public final class Histories {
     private static final int PROGRESS = 10;
 
@@ -37,6 +37,7 @@ public final class Histories {
 
     private final TestCluster cluster;
     private final List<Integer> members;
+    private final ReadLevel level;
     private final long seed;
     private final List<ConsistencyRun> runs = new ArrayList<>();
 
@@ -44,8 +45,13 @@ public final class Histories {
         this(cluster, cluster.ids(), seed);
     }
 
-    /** The clients connect only to these nodes. */
+    /** The clients connect only to these nodes, and read at level linearizable. */
     public Histories(TestCluster cluster, List<Integer> members, long seed) {
+        this(cluster, members, ReadLevel.LINEARIZABLE, seed);
+    }
+
+    Histories(TestCluster cluster, List<Integer> members, ReadLevel level, long seed) {
+        this.level = level;
         this.cluster = cluster;
         this.members = members;
         this.seed = seed;
@@ -100,7 +106,7 @@ public final class Histories {
         var session = new SessionSettings(
                 targets,
                 Reconnect.NEXT,
-                ReadLevel.LINEARIZABLE,
+                level,
                 Duration.ZERO,
                 LevelBy.SET,
                 Duration.ofSeconds(10),
