@@ -7,7 +7,7 @@ import java.util.Optional;
 public enum ReadLevel {
     /** This node's state, possibly stale; no coordination. */
     LOCAL,
-    /** The leader's state. It is stale only while a deposed leader has not noticed the new one. */
+    /** The leader's state. Its lease keeps a deposed leader from answering. */
     LEADER,
     /** Sees every write that was acknowledged before the read began, from any node. */
     LINEARIZABLE;
