@@ -23,6 +23,9 @@ final class Cluster {
     final Faults faults;
     final List<Node> nodes;
 
+    /** Divides the rate of all clocks. It must not change after the first node has started. */
+    int clockSlowdown = 1;
+
     private final Set<Link> cut = new HashSet<>();
     private final Map<Link, Long> lastArrivals = new HashMap<>();
 

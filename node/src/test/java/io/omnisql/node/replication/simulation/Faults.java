@@ -102,7 +102,7 @@ final class Faults {
     }
 
     private void inject(NodeProcess victim) {
-        switch (cluster.random.nextInt(18)) {
+        switch (cluster.random.nextInt(17)) {
             case 0, 1, 2 -> crash(victim);
             case 3 -> cluster.processes().forEach(this::crash);
             case 4, 5, 6 -> crashPostgres(victim);
@@ -111,7 +111,6 @@ final class Faults {
             case 12 -> handOver(victim);
             case 13 -> damageStandby(cluster.anyOf(cluster.nodes));
             case 14 -> victim.pause(cluster.random.nextInt(STALL_MILLIS_MAX));
-            case 15 -> replaceUnnoticed(victim.node);
             default -> changeMembers(victim);
         }
     }
@@ -160,12 +159,6 @@ final class Faults {
                 cluster.healLinks();
             }
         });
-    }
-
-    /** Another node stands at once, as after a broken connection, so the victim's lease lasts beyond the election. */
-    private void replaceUnnoticed(Node victim) {
-        partition(victim);
-        cluster.anyOf(cluster.processes()).log.input(OmniPaxos::tryBecomeLeader);
     }
 
     private void handOver(NodeProcess leader) {

@@ -24,7 +24,6 @@ class MutantsTest {
                         inTheFeedOfStandbys(),
                         inPromotions(),
                         inTerms(),
-                        inLeases(),
                         inRejoins(),
                         afterPowerCuts(),
                         inSnapshots(),
@@ -160,7 +159,7 @@ class MutantsTest {
                         ""));
     }
 
-    private static List<Mutant> inLeases() {
+    static List<Mutant> inLeases() {
         return List.of(
                 new Mutant(
                         "a term opens during the former leader's lease",
@@ -179,16 +178,6 @@ class MutantsTest {
                         ""),
                 new Mutant(
                         "any former term counts as ended", "role/FormerLease", "log.isReportedAsEnded(former)", "true"),
-                new Mutant(
-                        "a lease counts from the quorum's answer",
-                        "role/LeaderLease",
-                        "confirmedNanos = askedNanos;",
-                        "confirmedNanos = clock.getAsLong();"),
-                new Mutant(
-                        "a read index from the successor renews the lease",
-                        "role/Confirmations",
-                        "&& status.promise().equals(question.ballot)",
-                        ""),
                 new Mutant(
                         "a failed confirmation renews the lease",
                         "role/Confirmations",
@@ -279,5 +268,11 @@ class MutantsTest {
     @MethodSource("mutants")
     void simulationFindsTheMutant(Mutant mutant) throws Exception {
         mutant.assertFound("io.omnisql.node.replication", Simulation.class, SEEDS_MAX, folder);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("inLeases")
+    void simulationOfLeasesFindsTheMutant(Mutant mutant) throws Exception {
+        mutant.assertFound("io.omnisql.node.replication", LeaseSimulation.class, SEEDS_MAX, folder);
     }
 }

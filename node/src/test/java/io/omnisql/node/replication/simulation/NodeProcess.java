@@ -63,7 +63,7 @@ final class NodeProcess {
 
     /** The time by the clock of this machine. */
     long nanos() {
-        return (long) (clockRate * cluster.scheduler.nanos());
+        return (long) (clockRate * cluster.scheduler.nanos() / cluster.clockSlowdown);
     }
 
     void start() {
