@@ -64,6 +64,7 @@ final class BlockReplay {
     private final BlockJournal journal;
     private final ClientSettings settings;
     private final Duration limit;
+    private final Duration pause;
     private final List<Statement> repeated;
     private final Preparation preparation;
     private final Promise<Result> result = Promise.promise();
@@ -75,13 +76,15 @@ final class BlockReplay {
     /**
      * @param settings those of the recorded block
      * @param interrupted the statements without an answer that the lost primary may have run
+     * @param arrivalNanos when the client has sent the request that follows the recorded ones
      */
-    BlockReplay(Session session, ClientSettings settings, List<Statement> interrupted) {
+    BlockReplay(Session session, ClientSettings settings, List<Statement> interrupted, long arrivalNanos) {
         this.session = session;
         this.state = session.state();
         this.journal = session.journal();
         this.settings = settings;
         this.limit = Preparation.callLimit(settings);
+        this.pause = journal.pauseUntil(arrivalNanos);
         this.repeated =
                 Stream.concat(journal.executed().stream(), interrupted.stream()).toList();
         var recovery = new RequestRecovery(session, BEGIN, new Effects(false, BEGIN.executed()));
@@ -125,13 +128,16 @@ final class BlockReplay {
         var _ = state.readCode(target)
                 .compose(_ -> require(staysWithinTheBlock()))
                 .compose(_ -> state.prepareReplay(target, journal, limit))
-                .compose(_ -> send(target))
+                .compose(_ -> BlockTimeouts.at(target, limit))
+                .compose(atBegin -> send(target).compose(_ -> resumeTimeouts(target, atBegin)))
                 .compose(_ -> holdsOnlyRows(target))
                 .onComplete(replayed -> session.handle(() -> {
                     if (replayed.succeeded() && target.loss() == null) {
                         running = null;
                         state.replayed(target, journal, settings);
                         result.tryComplete(new Continued(target));
+                    } else if (replayed.cause() instanceof BlockTimeouts.Expired expired) {
+                        result.tryComplete(new Fatal(expired.error()));
                     } else if (target.loss() != null && !isStopped && ++losses <= LOSSES_MAX) {
                         running = null;
                         prepare();
@@ -166,6 +172,11 @@ final class BlockReplay {
                 .compose(answer -> require(BlockJournal.matches(entry, answer)))
                 .onFailure(sent::fail)
                 .onSuccess(_ -> send(target, entries, sent));
+    }
+
+    private Future<?> resumeTimeouts(Target target, BlockTimeouts atBegin) {
+        return BlockTimeouts.at(target, limit)
+                .compose(inBlock -> inBlock.resume(target, atBegin, pause, journal.age(), limit));
     }
 
     private Future<Void> holdsOnlyRows(Target target) {

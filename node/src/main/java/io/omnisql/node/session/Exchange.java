@@ -44,6 +44,8 @@ final class Exchange {
     /** The messages whose answers are incomplete. */
     private final Deque<Message> expected = new ArrayDeque<>();
 
+    private boolean mayChangeSession;
+    private boolean hasOpenedBlock;
     private Input input = Input.OPEN;
     private int parts;
     /** The number of completed statements of the Query that is being answered. */
@@ -86,6 +88,16 @@ final class Exchange {
     /** The effects of all parts so far. */
     Effects effects() {
         return effects;
+    }
+
+    /** Whether a part after the first {@link SessionState#mayChangeSession may change the session}. */
+    boolean mayChangeSessionLater() {
+        return mayChangeSession;
+    }
+
+    /** Whether PostgreSQL has completed a BEGIN. */
+    boolean hasOpenedBlock() {
+        return hasOpenedBlock;
     }
 
     /** The status of ReadyForQuery; 0 before it has arrived. */
@@ -140,6 +152,7 @@ final class Exchange {
     void announce(Request part) {
         parts++;
         effects.add(part.executed());
+        mayChangeSession |= parts > 1 && state.mayChangeSession(part.executed());
         state.executing(target, part.executed());
     }
 
@@ -264,6 +277,7 @@ final class Exchange {
         String tag = Messages.text(frame.bytes(), Frames.HEADER_BYTES);
         output.keepalives().completed(tag, statement);
         switch (tag) {
+            case "BEGIN", "START TRANSACTION" -> hasOpenedBlock = true;
             case "SET", "RESET" -> state.completed(statement);
             case "PREPARE" -> state.prepared(target, nameOf(statement), Prepared.bySql(statement));
             case "DEALLOCATE" -> state.prepared(target, nameOf(statement), null);

@@ -18,8 +18,9 @@ import io.omnisql.node.session.leader.BackendErrors;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.leader.Control.Watch;
 import io.omnisql.node.session.routing.BlockEnd;
+import io.omnisql.node.session.routing.Cleanups;
 import io.omnisql.node.session.routing.Effects;
-import io.omnisql.node.session.routing.Message;
+import io.omnisql.node.session.routing.FixedAnswer;
 import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.RequestRouter;
 import io.omnisql.node.session.routing.Route;
@@ -75,6 +76,7 @@ final class Execution {
     private record Ended() implements Step {}
 
     private static final Step PREPARING = new Preparing();
+    private static final Transaction FAILED = new Transaction.Lost('E');
     private static final Set<Kind> WITHIN_TRANSACTION = Set.of(Kind.BEGIN, Kind.SET, Kind.READ, Kind.WRITE);
 
     private final Session session;
@@ -84,9 +86,9 @@ final class Execution {
     private final Replication replication;
     private final Request request;
     private final Effects effects;
-    private final long arrivalNanos = System.nanoTime();
     private final RequestRecovery recovery;
     private final Preparation preparation;
+    private long arrivalNanos = System.nanoTime();
     private Step step = PREPARING;
     private Transaction transaction;
     private Future<?> cancelling = Future.succeededFuture();
@@ -116,26 +118,20 @@ final class Execution {
         step = PREPARING;
         preparation.stop();
         if (transaction instanceof Transaction.Block block && block.target().loss() != null) {
-            transaction = new Transaction.Lost(false);
+            transaction = new Transaction.Lost(block.status());
             state.rollBack();
             if (block.status() == 'T' && startReplay()) {
                 return;
             }
         }
-        if (isCancelled) {
-            giveUp(Errors.CANCELED);
-        } else if (transaction instanceof Transaction.Lost(boolean isReported) && !endsLostBlock(isReported)) {
-            boolean isExplained = isReported && !effects.has(Kind.SUBTRANSACTION);
-            fail(
-                    isExplained ? Errors.IN_FAILED_BLOCK : recovery.errorFor(Errors.ROLLED_BACK),
-                    leavesBlockFailed(),
-                    isReadyDue());
-        } else if (!state.statements().hasRoom() && request.definesStatement()) {
-            refuse(Errors.TOO_MANY_STATEMENTS);
-        } else if (transaction instanceof Transaction.Lost
-                && (BlockEnd.is(request, Kind.ROLLBACK) || BlockEnd.is(request, Kind.COMMIT))
-                && preparation.route(request, null) instanceof Route.Wait) {
-            endLostBlockWithoutServer();
+        if (!state.statements().hasRoom() && request.definesStatement()) {
+            reject(Errors.TOO_MANY_STATEMENTS);
+        } else if (needsNoServer()) {
+            answerWithoutServer();
+        } else if (isCancelled) {
+            cancelled();
+        } else if (transaction instanceof Transaction.Lost && !BlockEnd.comesFirst(request, Kind.ROLLBACK)) {
+            failInLostBlock();
         } else {
             Target block = transaction instanceof Transaction.Block open ? open.target() : null;
             var _ = preparation.start(block).onSuccess(this::prepared);
@@ -147,14 +143,15 @@ final class Execution {
         ClientSettings inBlock = journal.settings();
         if (inBlock == null
                 || isCancelled
-                || rollsBackFirst()
+                || BlockEnd.comesFirst(request, Kind.ROLLBACK)
                 || recovery.mayQueryHaveWritten() // After the end of the block.
                 || journal.needsPortal(request)
                 || !(preparation.route(request, Site.LEADER) instanceof Route.Run run
                         && run.settings().replays())) {
             return false;
         }
-        var replay = new BlockReplay(session, inBlock, recovery.mayHaveRun() ? request.executed() : List.of());
+        var replay =
+                new BlockReplay(session, inBlock, recovery.mayHaveRun() ? request.executed() : List.of(), arrivalNanos);
         await(
                 new Replaying(replay),
                 replay.run(inBlock.strongerOf(run.settings()).timeout()),
@@ -174,40 +171,46 @@ final class Execution {
         return true;
     }
 
-    /** PostgreSQL answers the COMMIT of a failed block with ROLLBACK, which a client that has seen no error takes for success. */
-    private boolean endsLostBlock(boolean isReported) {
-        Kind first = firstKind();
-        return rollsBackFirst() || (isReported && (first == Kind.ROLLBACK || first == Kind.COMMIT || first == null));
+    /**
+     * PostgreSQL answers the COMMIT of a failed block with ROLLBACK, which drivers take for success. The earlier error may have gone to
+     * a request whose answer the driver has discarded, so a COMMIT always fails.
+     */
+    private void failInLostBlock() {
+        boolean commits = BlockEnd.comesFirst(request, Kind.COMMIT);
+        boolean isExplained = transaction.status() == 'E' && !commits && !effects.has(Kind.SUBTRANSACTION);
+        fail(isExplained ? Errors.IN_FAILED_BLOCK : recovery.errorFor(Errors.ROLLED_BACK), !commits, isReadyDue());
     }
 
-    /** A client that only prepares a ROLLBACK may still commit. */
-    private boolean rollsBackFirst() {
-        return firstKind() == Kind.ROLLBACK
-                && !request.executed().isEmpty()
-                && request.executed().getFirst().kind() == Kind.ROLLBACK;
-    }
-
-    /** Whether the client's block is still open, and failed, after an error for this request. A COMMIT ends it even then. */
-    private boolean leavesBlockFailed() {
-        return isInBlock() && (firstKind() != Kind.COMMIT || effects.endsInBlock());
-    }
-
-    private void endLostBlockWithoutServer() {
-        for (Message message : request.messages()) {
-            String statement = message.changedStatement();
-            if (statement != null) {
-                state.preparedWithoutTarget(statement, message.prepared());
-            }
+    private void cancelled() {
+        if (transaction instanceof Transaction.Lost && BlockEnd.comesFirst(request, Kind.COMMIT)) {
+            fail(recovery.errorFor(Errors.CANCELED), false, isReadyDue());
+        } else {
+            giveUp(Errors.CANCELED);
         }
-        output.add(BlockEnd.answer(request, Kind.ROLLBACK));
-        output.revertReports();
-        end(Transaction.NONE, true, null);
+    }
+
+    private boolean needsNoServer() {
+        return switch (transaction) {
+            case Transaction.Lost _ -> Cleanups.suitsLostBlock(request, state.statements());
+            case Transaction.None _ -> !state.hasLastBackend() && Cleanups.onlyFrees(request, state.statements());
+            case Transaction.Block _ -> false;
+        };
+    }
+
+    private void answerWithoutServer() {
+        state.answeredWithoutTarget(request);
+        output.add(FixedAnswer.to(request));
+        if (!effects.endsInBlock()) {
+            output.revertReports();
+        }
+        end(effects.endsInBlock() ? transaction : Transaction.NONE, isReadyDue(), null);
     }
 
     private void prepared(Preparation.Result result) {
         switch (result) {
             case Preparation.Ready(Route.Run run, Target target) -> run(run, target);
             case Preparation.Retry() -> dispatch();
+            case Preparation.Invalid(SqlError error) -> reject(error);
             case Preparation.Refused(SqlError error) -> giveUp(error);
             case Preparation.Unavailable(ClientSettings settings, SqlError error) -> {
                 reportRead(settings, ReadPlace.REFUSED);
@@ -222,7 +225,7 @@ final class Execution {
         if (isCancelled || target.loss() != null) {
             dispatch();
         } else if (transaction instanceof Transaction.Lost) {
-            // A failed block takes the place of the lost one, so that PostgreSQL gives its usual answers.
+            // The request's ROLLBACK needs a block, for example for AND CHAIN.
             journal.clear();
             call(target.call(new Script().add("BEGIN").fail().end(), 1, Preparation.callLimit(run)), failed -> {
                 output.revertReports();
@@ -251,7 +254,7 @@ final class Execution {
                     if (isCancelled || target.loss() != null) {
                         dispatch();
                     } else if (error != null) {
-                        giveUp(error);
+                        reject(error);
                     } else {
                         define(run, refused);
                     }
@@ -307,7 +310,7 @@ final class Execution {
         }
         if (transaction.status() == 'T'
                 && target.marksCommits()
-                && BlockEnd.is(request, Kind.COMMIT)
+                && BlockEnd.isCommit(request)
                 && state.isCommitTraceable()) {
             return state.mayHaveNotified() ? Watch.Kind.NOTIFYING_COMMIT : Watch.Kind.COMMIT;
         }
@@ -316,7 +319,8 @@ final class Execution {
 
     /** Continues a request that the thin path has sent, and of whose answer nothing has been taken. */
     void takeOver(ThinRequest sent) {
-        recovery.attemptBegins(sent.sentNanos());
+        arrivalNanos = sent.sentNanos();
+        recovery.attemptBegins(arrivalNanos);
         WatchedWrite watch = sent.watch();
         if (watch != null) {
             recovery.watch(watch, Watch.Kind.WRITE, sent.run().settings().timeout());
@@ -382,8 +386,9 @@ final class Execution {
         boolean showsIds = (sent.has(Trait.TRANSACTION_IDS) || reached.contains(Trait.TRANSACTION_IDS))
                 && (run.delivery() == Delivery.PLAIN || !sent.mayCommit());
         boolean needsConfirmation = run.freshness() == Freshness.CONFIRMED_LEADER;
-        boolean needsMajority =
-                run.settings().readLevel() != ReadLevel.LOCAL || mayWrite(sent) || needsBarrier || needsConfirmation;
+        boolean takesLock = sent.has(Trait.ADVISORY_LOCK) || reached.contains(Trait.ADVISORY_LOCK);
+        boolean mayBeStale = run.settings().readLevel() == ReadLevel.LOCAL && !takesLock;
+        boolean needsMajority = !mayBeStale || mayWrite(sent) || needsBarrier || needsConfirmation;
         return new Control.Start(
                 needsConfirmation,
                 needsBarrier,
@@ -391,6 +396,7 @@ final class Execution {
                 usesSlots,
                 showsIds,
                 commitsAsynchronously,
+                mayBeStale,
                 run.settings().timeout(),
                 watch);
     }
@@ -533,7 +539,7 @@ final class Execution {
                 && SqlState.READ_ONLY_SQL_TRANSACTION.equals(exchange.failure())
                 && exchange.canBeRepeated()) {
             discard();
-            refuse(Errors.UNKNOWN_OUTCOME);
+            giveUp(Errors.UNKNOWN_OUTCOME);
             return;
         }
         if (!RequestRouter.seesNoData(exchange.effects()) || exchange.effects().mayCommit()) {
@@ -651,54 +657,89 @@ final class Execution {
 
     /** Reports the loss of a target that has got the request. */
     private void abandon(Exchange exchange, SqlError error) {
-        if (output.hasDelivered() || error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN)) {
+        boolean hasDelivered = output.hasDelivered();
+        if (hasDelivered || error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN)) {
             state.executed(exchange.target());
         }
-        if (!output.hasDelivered()) {
-            output.discard();
-        } else {
+        if (hasDelivered) {
             state.confirm();
+        } else {
+            output.discard();
         }
         state.rollBack();
+        Effects sent = exchange.effects();
+        boolean knowsOfBlock = isInBlock() || (hasDelivered && exchange.hasOpenedBlock());
+        boolean missesChange = (!sent.endsInBlock() || sent.has(Kind.COMMIT) || sent.has(Kind.ROLLBACK))
+                && (state.mayChangeSession(request.executed()) || exchange.mayChangeSessionLater());
         if (output.isWithinMessage()) {
             session.close();
+        } else if (mustEndSession(missesChange || (sent.endsInBlock() && !knowsOfBlock))) {
+            endSession(error);
         } else {
-            fail(error, exchange.effects().endsInBlock(), exchange.isReadyDue());
+            fail(error, sent.endsInBlock(), exchange.isReadyDue());
         }
     }
 
-    /** Ends the request between two attempts. */
-    private void giveUp(SqlError error) {
-        refuse(recovery.errorFor(error));
+    /** Ends the request between two attempts, for a reason that PostgreSQL does not have. */
+    private void giveUp(SqlError reason) {
+        boolean staysInFailedBlock = isInBlock() && !endsBlockFirst();
+        if (mustEndSession(!staysInFailedBlock && state.mayChangeSession(request.executed()))) {
+            endSession(recovery.errorFor(reason));
+        } else {
+            reject(reason);
+        }
     }
 
-    /** Answers with an error although no PostgreSQL has got the request. Like any error, it aborts an open block. */
-    private void refuse(SqlError error) {
-        if (transaction instanceof Transaction.Block(Target target, char _)) {
+    /**
+     * Drivers do not expect BEGIN, SET or DISCARD to fail: they send the next statement behind it, or ignore the answer. A client within
+     * this process does neither, and needs the error to tell that nothing was done.
+     */
+    private boolean mustEndSession(boolean isNotAsExpected) {
+        return isNotAsExpected && !session.isLocal();
+    }
+
+    private boolean endsBlockFirst() {
+        return BlockEnd.comesFirst(request, Kind.COMMIT) || BlockEnd.comesFirst(request, Kind.ROLLBACK);
+    }
+
+    /**
+     * Answers with an error although no PostgreSQL has got the request. Like any error, it aborts an open block. In PostgreSQL no error
+     * keeps a block from beginning or ending, so then the session ends.
+     */
+    private void reject(SqlError reason) {
+        SqlError error = recovery.errorFor(reason);
+        if (mustEndSession(isInBlock() ? endsBlockFirst() : effects.endsInBlock())) {
+            endSession(error);
+        } else if (transaction instanceof Transaction.Block(Target target, char _)) {
             journal.clear();
             call(target.call(new Script().fail().end(), 1, Preparation.CALL_MIN), failed -> {
                 output.add(RefusedStatements.response(error));
-                end(
-                        failed.succeeded() ? new Transaction.Block(target, 'E') : new Transaction.Lost(true),
-                        isReadyDue(),
-                        error.sqlState());
+                end(failed.succeeded() ? new Transaction.Block(target, 'E') : FAILED, isReadyDue(), error.sqlState());
             });
         } else {
             usesKey |= effects.mayCommit() && !isInBlock();
-            fail(error, leavesBlockFailed(), isReadyDue());
+            fail(error, isInBlock(), isReadyDue());
         }
     }
 
     private void fail(SqlError error, boolean isBlockOpen, boolean isReadyDue) {
-        if (effects.mayCommit()) {
-            reportWrite(
-                    error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN)
-                            ? WriteOutcome.UNKNOWN
-                            : WriteOutcome.NOT_DONE);
-        }
+        reportFailure(error);
+        state.closedWithoutTarget(request);
         output.add(RefusedStatements.response(error));
         output.revertReports();
-        end(isBlockOpen ? new Transaction.Lost(true) : Transaction.NONE, isReadyDue, error.sqlState());
+        end(isBlockOpen ? FAILED : Transaction.NONE, isReadyDue, error.sqlState());
+    }
+
+    private void endSession(SqlError error) {
+        reportFailure(error);
+        session.end(error);
+    }
+
+    private void reportFailure(SqlError error) {
+        if (effects.mayCommit()) {
+            boolean isUnknown = error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN);
+            reportWrite(isUnknown ? WriteOutcome.UNKNOWN : WriteOutcome.NOT_DONE);
+        }
     }
 
     private void end(Transaction next, boolean isReadyDue, @Nullable String failure) {
@@ -763,14 +804,23 @@ final class Execution {
         return step instanceof Running;
     }
 
-    /** Whether PostgreSQL would commit the request without the client, but the node has taken over the commit. */
+    /**
+     * Whether PostgreSQL would commit the request although its client is gone, and that needs the node. A backend notices a closed socket
+     * only when it sends.
+     */
     boolean mustFinish() {
-        return recovery.isWatching() || (step instanceof Calling calling && calling.keyed != null);
+        return switch (step) {
+            case Running running ->
+                recovery.isWatching() || (mayWrite(running.exchange.effects()) && !output.hasDelivered());
+            case Calling calling when calling.keyed != null -> true;
+            case Preparing _, Calling _, Defining _, Replaying _ -> effects.mayCommit() || effects.readsOutsideBlock();
+            case Ended _ -> false;
+        };
     }
 
-    /** Stops a query that nobody waits for. */
+    /** Stops a query that nobody waits for. What may write is left to PostgreSQL, which may notice the closed connection. */
     void clientGone() {
-        if (step instanceof Running running && !running.exchange.effects().mayCommit()) {
+        if (step instanceof Running running && !mayWrite(running.exchange.effects())) {
             var _ = running.exchange.target().cancel();
         } else if (step instanceof Defining(Target target)) {
             var _ = target.cancel();
@@ -811,12 +861,6 @@ final class Execution {
 
     private boolean isReadyDue() {
         return request.last().endsRequest();
-    }
-
-    private @Nullable Kind firstKind() {
-        return request.mentioned().isEmpty()
-                ? null
-                : request.mentioned().getFirst().kind();
     }
 
     private void reportRead(ClientSettings settings, ReadPlace place) {

@@ -52,7 +52,10 @@ final class Preparation {
     /** The servers or the session have changed, so the request needs a new route. */
     record Retry() implements Result {}
 
-    /** The request must not run. */
+    /** The request must not run because of what it contains, as if PostgreSQL had found an error in it. */
+    record Invalid(SqlError error) implements Result {}
+
+    /** The request must not run, for a reason that it would not meet in PostgreSQL. */
     record Refused(SqlError error) implements Result {}
 
     /** The cluster could not serve the request in time. */
@@ -122,7 +125,7 @@ final class Preparation {
             route = route(request, null);
         }
         switch (route) {
-            case Route.Refuse(SqlError error) -> attempt.complete(new Refused(error));
+            case Route.Refuse(SqlError error) -> attempt.complete(new Invalid(error));
             case Route.Wait(ClientSettings settings) -> awaitServer(settings);
             case Route.Run run -> provideSessionsView(run, block);
         }
@@ -362,7 +365,7 @@ final class Preparation {
             } else if (target.loss() != null) {
                 attempt.complete(new Retry());
             } else if (refusal != null) {
-                attempt.complete(new Refused(refusal));
+                attempt.complete(new Invalid(refusal));
             } else if (isLastResort(run) || (read.succeeded() && suitsStandby(target))) {
                 attempt.complete(new Ready(run, target));
             } else {

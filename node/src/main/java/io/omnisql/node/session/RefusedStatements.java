@@ -72,22 +72,18 @@ final class RefusedStatements {
             }
             isFirst &= message.statements().isEmpty();
         }
-        Statement only = request.executed().size() == 1 ? request.executed().getFirst() : null;
-        return only != null && isDeallocation(only) && isDue(only.name())
-                ? state.prepareDeallocation(target, only.name(), Preparation.callLimit(run))
-                        .map(Optional.empty())
-                : null;
+        for (Statement statement : request.executed()) {
+            if (statement.isDeallocation() && isDue(statement.name())) {
+                return state.prepareDeallocation(target, statement.name(), Preparation.callLimit(run))
+                        .map(Optional.empty());
+            }
+        }
+        return null;
     }
 
     /** A Parse takes the snapshot of its transaction, which a LOCK must precede. */
     private static boolean mayPrecedeSnapshot(Message message) {
         return message.executes() && message.statements().stream().anyMatch(each -> each.kind() == Kind.OTHER);
-    }
-
-    private static boolean isDeallocation(Statement statement) {
-        return statement.kind() == Kind.SESSION
-                && statement.traits().isEmpty()
-                && !statement.name().isEmpty();
     }
 
     private boolean isDue(String name) {

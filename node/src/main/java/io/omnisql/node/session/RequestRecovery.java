@@ -8,8 +8,8 @@ import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
 import io.omnisql.node.session.leader.BackendErrors;
 import io.omnisql.node.session.leader.Control.Watch;
-import io.omnisql.node.session.routing.BlockEnd;
 import io.omnisql.node.session.routing.Effects;
+import io.omnisql.node.session.routing.FixedAnswer;
 import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
@@ -237,7 +237,7 @@ final class RequestRecovery {
 
     private @Nullable Buffer answer(ByteBuffer logged, Loss loss) {
         if (watchKind != Watch.Kind.WRITE) {
-            return BlockEnd.answer(request, Kind.COMMIT);
+            return FixedAnswer.to(request);
         }
         return logged.hasRemaining() ? Buffer.buffer().setBytes(0, logged.slice()) : loss.answer();
     }

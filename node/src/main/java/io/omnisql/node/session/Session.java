@@ -293,14 +293,17 @@ final class Session implements Link.Listener, Target.Owner {
     /** Takes as many requests as possible, sends the answers, and sets the back pressure in both directions. */
     private void advance() {
         while (!endIfDue() && takesInput()) {
-            if (enterThinPath()) {
+            if (!isClientGone && enterThinPath()) {
                 continue;
             }
             Request request = reader.next(state.dialect());
-            if (request == null) {
+            if (request != null) {
+                take(request);
+            } else if (isClientGone) {
+                close();
+            } else {
                 break;
             }
-            take(request);
         }
         if (current instanceof Closed) {
             return;
@@ -346,7 +349,8 @@ final class Session implements Link.Listener, Target.Owner {
 
     private boolean endIfDue() {
         Transaction between = current instanceof Ready ready ? ready.transaction : null;
-        if (isClientGone && !(current instanceof Busy busy && busy.execution.mustFinish())) {
+        if (isClientGone
+                && (current instanceof Busy busy ? !busy.execution.mustFinish() : current instanceof Opening)) {
             close();
         } else if (between != null && state.isStateLost()) {
             end(Errors.SETTINGS_LOST);
@@ -523,9 +527,13 @@ final class Session implements Link.Listener, Target.Owner {
         handle(() -> {});
     }
 
+    /** As in PostgreSQL, the requests that have arrived may still commit, unless the session has asked for checks of its connection. */
     @Override
     public void closed() {
         handle(() -> isClientGone = true);
+        if (!(current instanceof Closed) && state.connectionCheckInterval().isPositive()) {
+            long _ = Stages.schedule(loop, state.connectionCheckInterval(), () -> handle(this::close));
+        }
     }
 
     @Override

@@ -39,7 +39,7 @@ record ThinRequest(
 
     /** Null if the request needs an {@link Execution}. Otherwise the caller must {@link #send} it. */
     static @Nullable ThinRequest of(Session session, PlainRequest request, Transaction transaction) {
-        if (transaction.status() == 'E') {
+        if (transaction.status() == 'E' || transaction instanceof Transaction.Lost) {
             return null;
         }
         Target block = transaction instanceof Transaction.Block open ? open.target() : null;

@@ -20,11 +20,6 @@ sealed interface Transaction {
     /** A block is open (status T) or has failed (status E) at this target. */
     record Block(Target target, char status) implements Transaction {}
 
-    /** A block has ended with its target, and the client has yet to roll it back. */
-    record Lost(boolean isReported) implements Transaction {
-        @Override
-        public char status() {
-            return 'E';
-        }
-    }
+    /** A block has ended with its target, and the client has yet to roll it back. Its status is T until the client has got an error. */
+    record Lost(char status) implements Transaction {}
 }

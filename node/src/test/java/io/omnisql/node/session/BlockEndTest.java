@@ -368,9 +368,8 @@ class BlockEndTest {
         cluster.beginTerm();
 
         assertThat(client.exchange(new Parse("undo", "ROLLBACK", List.of()), SYNC))
-                .startsWith("E[40001");
-        assertThat(client.exchange(new Parse("undo", "ROLLBACK", List.of()), SYNC))
-                .isEqualTo("1 Z[E]");
+                .isEqualTo("1 Z[T]");
+        assertThat(client.query("COMMIT")).startsWith("E[40001").endsWith("Z[I]");
     }
 
     @Test

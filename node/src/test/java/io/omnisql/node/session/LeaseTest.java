@@ -89,6 +89,7 @@ class LeaseTest {
                 "BEGIN -> UPDATE t SET n = 8 WHERE n = 7",
                 "BEGIN -> LOCK t",
                 "SET omnisql.read_level = linearizable -> SELECT try_lock()",
+                "SET omnisql.read_level = local -> SELECT pg_try_advisory_lock(4)",
                 "SET omnisql.read_level = local -> SELECT try_lock()"
             })
     void answerThatShowsDataOrLocksWaitsForTheLease(String steps) throws IOException {
@@ -152,6 +153,17 @@ class LeaseTest {
             assertThat(client.value("/* omnisql: read_level=local */ TABLE t")).isEqualTo("6");
             client.run("DISCARD ALL", "SET omnisql.read_level = local", "BEGIN READ ONLY", "TABLE t", "COMMIT");
             assertThat(client.value("TABLE t")).isEqualTo("6");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
+    void localRequestThatMayWriteNeedsNoLease(int node) throws IOException {
+        try (WireClient client = cluster.open(node, "omnisql.read_level=local")) {
+            loseLease();
+
+            assertThat(client.value("SELECT six()")).isEqualTo("6");
+            assertThat(client.value("SELECT six() FROM t FOR UPDATE")).isEqualTo("6");
         }
     }
 

@@ -594,7 +594,6 @@ class ScriptedClusterTest {
                     "SELECT nextval('s'), replace()",
                     "SELECT pg_logical_emit_message(true, 'outbox', ''), pg_advisory_xact_lock_shared(1)",
                     "TABLE announcing",
-                    "SET work_mem = '9MB'; SELECT stable_write()",
                     "SELECT nextval('s'), lo_create(0), pg_advisory_xact_lock_shared(1)"
                 })
         void requestThatMayHaveCommittedIsNotRepeated(String sql) throws Exception {
@@ -607,6 +606,17 @@ class ScriptedClusterTest {
             assertThat(client.value("SELECT (SELECT count(*) FROM t) + count(*) FROM gated"))
                     .isEqualTo("0");
             client.run("INSERT INTO t VALUES (1)");
+        }
+
+        @Test
+        void sessionEndsIfItsSettingMayHaveBeenCommitted() throws Exception {
+            WireClient client = open(FOLLOWER);
+            startBlocked(client, "SET work_mem = '9MB'; SELECT stable_write()");
+
+            failOver();
+
+            assertThat(client.answer()).startsWith("E[40003").endsWith("closed");
+            assertThat(direct("TABLE t")).isEmpty();
         }
 
         @ParameterizedTest
@@ -852,7 +862,8 @@ class ScriptedClusterTest {
             WireClient writer = open(FOLLOWER);
             WireClient reader = open(FOLLOWER);
             startBlocked(writer, "INSERT INTO t TABLE slow");
-            reader.start("TABLE slow");
+            TestCluster.execute(direct, "BEGIN", "LOCK gated");
+            reader.start("TABLE gated");
             String waiting = "SELECT count(*) FROM pg_locks WHERE NOT granted";
             await().atMost(TestCluster.TIMEOUT).until(() -> direct(waiting).equals("2"));
 
@@ -860,7 +871,7 @@ class ScriptedClusterTest {
             reader.close();
 
             await().atMost(TestCluster.TIMEOUT).until(() -> direct(waiting).equals("1"));
-            direct("SELECT pg_advisory_unlock_all()");
+            TestCluster.execute(direct, "ROLLBACK", "SELECT pg_advisory_unlock_all()");
             await().atMost(TestCluster.TIMEOUT).until(() -> direct("TABLE t").equals("1"));
         }
     }

@@ -179,6 +179,11 @@ public record Statement(
         return traits.contains(trait);
     }
 
+    /** Whether it is a DEALLOCATE. That of all statements has the name {@code all}. */
+    public boolean isDeallocation() {
+        return kind == Kind.SESSION && traits.isEmpty() && !name.isEmpty();
+    }
+
     /** Whether it is an INSERT with VALUES that writes or fails, unless a trigger, a rule or a foreign table takes the row. */
     public boolean insertsRow() {
         Words words = names.words;

@@ -15,6 +15,7 @@ import io.omnisql.postgres.sql.Statement.Kind;
 import io.vertx.core.buffer.Buffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -69,6 +70,8 @@ public final class BlockJournal {
     private @Nullable Entry open;
     private long reservedBytes;
     private long answerBytes;
+    private long beginNanos;
+    private long answerNanos;
 
     /** The budget is for the journals of all sessions. */
     public BlockJournal(PreparedStatements statements, MemoryBudget budget) {
@@ -80,6 +83,7 @@ public final class BlockJournal {
     public void begin(boolean isInBlock, boolean isWanted) {
         if (!isInBlock) {
             clear();
+            beginNanos = isWanted ? System.nanoTime() : 0;
         }
         answer.reset();
         open = isWanted && (!isInBlock || settings != null) ? new Entry() : null;
@@ -178,6 +182,7 @@ public final class BlockJournal {
             entry.digest = answer.digest();
             entries.add(entry);
             settings = inBlock;
+            answerNanos = System.nanoTime();
         } else {
             clear();
         }
@@ -197,6 +202,16 @@ public final class BlockJournal {
     /** The session's settings at the end of the recorded block; null if no whole block is recorded. */
     public @Nullable ClientSettings settings() {
         return settings;
+    }
+
+    /** The time since the recorded block began. */
+    public Duration age() {
+        return Duration.ofNanos(System.nanoTime() - beginNanos);
+    }
+
+    /** The time from the last recorded answer to a request that has arrived at this {@link System#nanoTime}. */
+    public Duration pauseUntil(long arrivalNanos) {
+        return Duration.ofNanos(arrivalNanos - answerNanos);
     }
 
     /** Whether the client may still need the unnamed portal, with its snapshot, although this is its next request. */

@@ -28,6 +28,7 @@ record SessionProbe(
     static final String ISOLATION = "default_transaction_isolation";
     static final String COMMIT_MODE = "synchronous_commit";
     static final String IDLE_TIMEOUT = "idle_session_timeout";
+    static final String CONNECTION_CHECK = "client_connection_check_interval";
 
     /** The names in the parameter that {@link #list} makes. */
     static final String LIST = "pg_catalog.string_to_array(pg_catalog.convert_from($1, 'UTF8'), ',')";
@@ -37,7 +38,7 @@ record SessionProbe(
             .map(name -> ClientSettings.PREFIX + name)
             .toList();
     private static final List<String> BUILT_IN =
-            List.of(AUTHORIZATION, ROLE, READ_ONLY, ISOLATION, COMMIT_MODE, IDLE_TIMEOUT);
+            List.of(AUTHORIZATION, ROLE, READ_ONLY, ISOLATION, COMMIT_MODE, IDLE_TIMEOUT, CONNECTION_CHECK);
     private static final List<String> BASICS =
             Stream.concat(OWN.stream(), BUILT_IN.stream()).toList();
 

@@ -2,9 +2,11 @@ package io.omnisql.node.session.backend;
 
 import io.omnisql.node.session.pool.Tie;
 import io.omnisql.node.session.routing.Effects;
+import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.PlainRequest;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.PreparedStatements;
+import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.RequestRouter;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.omnipaxos.NodeId;
@@ -184,6 +186,15 @@ public final class SessionState {
         isStateLost |= statements.stream().anyMatch(this::changesSession);
     }
 
+    /** Whether the statements, or the stored code that they reach, may change the session for its later transactions. */
+    public boolean mayChangeSession(List<Statement> planned) {
+        return planned.stream()
+                        .filter(statement -> statement.kind() != Statement.Kind.PREPARE) // Its EXECUTE would fail.
+                        .anyMatch(statement ->
+                                changesSession(statement) || statement.name().equals(KEY))
+                || !Collections.disjoint(footprintAtPrimary(planned).traits(), Effects.SESSION_CHANGES);
+    }
+
     /** Each DO has the trait SETTINGS, so only its body counts. */
     private boolean changesSession(Statement statement) {
         Set<Trait> traits =
@@ -260,6 +271,15 @@ public final class SessionState {
     /** The session's idle_session_timeout; zero for none. */
     public Duration idleTimeout() {
         return idleTimeout;
+    }
+
+    /** The session's client_connection_check_interval; zero for none. */
+    public Duration connectionCheckInterval() {
+        return duration(SessionProbe.CONNECTION_CHECK);
+    }
+
+    private Duration duration(String basic) {
+        return Objects.requireNonNullElse(ClientSettings.duration(basics.getOrDefault(basic, "")), Duration.ZERO);
     }
 
     /** Whether the client has asked this target for its process id. */
@@ -558,10 +578,37 @@ public final class SessionState {
         hasRefusedStatements = hasRefusedStatements && !target.statements().equals(statements.all());
     }
 
-    /** Like {@link #prepared}, for a message that the node has answered itself. The next target gets the statement. */
-    public void preparedWithoutTarget(String name, @Nullable Prepared definition) {
-        statements.set(name, definition);
+    /** The node has answered this request itself. The next target gets the statements that it has defined or dropped. */
+    public void answeredWithoutTarget(Request request) {
+        for (Message message : request.messages()) {
+            String changedName = message.changedStatement();
+            if (changedName != null) {
+                statements.set(changedName, message.prepared());
+            }
+            if (message.executes()) {
+                message.statements().stream().filter(Statement::isDeallocation).forEach(this::deallocate);
+            }
+        }
         hasLastAllStatements = false;
+    }
+
+    private void deallocate(Statement deallocation) {
+        if (deallocation.name().equals("all")) {
+            statements.removeNamed();
+        } else {
+            statements.set(deallocation.name(), null);
+        }
+    }
+
+    /** The node has failed this request itself. A driver forgets the statements that it has closed, and may use their names again. */
+    public void closedWithoutTarget(Request request) {
+        for (Message message : request.messages()) {
+            String name = message.name();
+            if (message.type() == 'C' && name != null) {
+                statements.set(name, null);
+                hasLastAllStatements = false;
+            }
+        }
     }
 
     /** PostgreSQL has dropped all named statements at this target. */
@@ -822,8 +869,7 @@ public final class SessionState {
         isReadOnly = "on".equals(basics.get(SessionProbe.READ_ONLY));
         isSerializable = "serializable".equals(basics.get(SessionProbe.ISOLATION));
         isCommitSynchronous = WAITING_COMMIT_MODES.contains(basics.getOrDefault(SessionProbe.COMMIT_MODE, ""));
-        idleTimeout = Objects.requireNonNullElse(
-                ClientSettings.duration(basics.getOrDefault(SessionProbe.IDLE_TIMEOUT, "")), Duration.ZERO);
+        idleTimeout = duration(SessionProbe.IDLE_TIMEOUT);
         inTransaction = settings;
         return invalid;
     }
