@@ -45,6 +45,7 @@ rm -rf "$results"
 mkdir -p "$results"
 work=$(mktemp -d)
 cluster() { "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset "${OMNISQL_PORT_OFFSET:-7000}" "$@"; }
+export OMNISQL_POSTGRES_ALLOW_UNLOGGED=true # The scripts print the persistence of their relations.
 pressure=""
 [ "${PRESSURE:-}" != true ] || export OMNISQL_POSTGRES_PARAMETERS_MAX_CONNECTIONS=5 SUITE=${SUITE:-regress}
 cleanup() {

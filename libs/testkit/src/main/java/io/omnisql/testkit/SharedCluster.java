@@ -24,10 +24,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * the same name.
  */
 public final class SharedCluster implements BeforeAllCallback {
-    /** 5 s, so that a busy machine does not change the leader during a test. */
+    /** The timeout is 5 s, so that a busy machine does not change the leader during a test. Some tests read unlogged tables. */
     private static final Map<String, String> SETTINGS = Map.of(
             "OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS",
             "100",
+            "OMNISQL_POSTGRES_ALLOW_UNLOGGED",
+            "true",
             "OMNISQL_POSTGRES_PARAMETERS_PG_STAT_STATEMENTS_TRACK",
             "top");
 

@@ -9,4 +9,7 @@ public interface ClientSessions {
      * when the term ends have not reached PostgreSQL, so they continue on the next primary.
      */
     CompletionStage<Void> hold(Primary primary);
+
+    /** Like {@link #hold}, but the transactions begin on this primary when {@code end} completes. The result counts only until then. */
+    CompletionStage<Void> pause(Primary primary, CompletionStage<Void> end);
 }

@@ -105,6 +105,16 @@ public interface Replication {
     /** Writes the primary's logical slots to the WAL. After a {@link Primary#barrier} that follows, later leaders have them. */
     CompletionStage<Void> recordSlots();
 
+    /** Fails with an {@code SqlFailure} if a slot was created since this time that no later leader would have. That slot is dropped. */
+    default CompletionStage<Void> refuseLocalSlots(long sinceNanos) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Whether the administrator has chosen that unlogged tables and sequences stay so on this node's primary. */
+    default boolean allowsUnlogged() {
+        return false;
+    }
+
     /** The reason why clients must use another node for good, such as its removal from the cluster; empty when there is none. */
     Optional<SqlError> unavailability();
 

@@ -146,7 +146,9 @@ record NodeMembership(AdministeredNode node) implements MembershipAdmin {
             } else {
                 running.sqlServer().drain(false);
             }
-            return new Reply.Done(new DrainState(drain, running.sqlServer().sessions()));
+            Reply done =
+                    new Reply.Done(new DrainState(drain, running.sqlServer().sessions()));
+            return drain ? running.handOver().refusal().orElse(done) : done;
         });
     }
 

@@ -193,6 +193,7 @@ final class NodeRuntime implements AutoCloseable {
                 bootstrap(),
                 settings.snapshotRateKib(),
                 config.earlyWalRead(),
+                config.postgres().allowUnlogged(),
                 settings.checks(),
                 new ProcessHalt());
         Replicator replicator = closing(new Replicator(replication, stored));
@@ -278,6 +279,11 @@ final class NodeRuntime implements AutoCloseable {
         }
 
         @Override
+        public Optional<String> obstacle() {
+            return replicator.handoverObstacle();
+        }
+
+        @Override
         public @Nullable NodeId admitting() {
             Term term = replicator.term();
             return term == null ? null : term.node();
@@ -304,6 +310,7 @@ final class NodeRuntime implements AutoCloseable {
         built.parameters.watch(closing(new Periodic()));
         built.progress.start(closing(new Periodic()));
         gateways.start(closing(new Periodic()));
+        new EarlierLeader(replicator, built.handOver, built.sqlServer).start(closing(new Periodic()));
         Migration.deleteOldFiles(
                 parts.folder(),
                 () -> replicator.primary() != null || replicator.standby() != null,

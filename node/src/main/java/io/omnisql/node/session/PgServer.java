@@ -304,6 +304,11 @@ public final class PgServer implements ClientSessions {
         return primary.hold(held);
     }
 
+    @Override
+    public CompletionStage<Void> pause(Primary paused, CompletionStage<Void> end) {
+        return primary.pause(paused, end);
+    }
+
     /** Closes the port and all sessions. Blocks for at most {@code grace} while statements run. */
     public void stop(Duration grace) {
         registry.stop();

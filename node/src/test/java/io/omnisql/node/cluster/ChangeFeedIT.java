@@ -97,9 +97,13 @@ class ChangeFeedIT {
         }
         subscribe();
         TestNode first = cluster.leader();
+        try (Connection unread = first.connectToPostgres()) { // As code that the node has not read can do.
+            TestCluster.execute(
+                    unread, "SELECT pg_create_logical_replication_slot('prepared', 'pgoutput', twophase => true)");
+        }
+        await().atMost(TIMEOUT).until(() -> first.get("/q/health/ready").contains("slot_cannot_survive"));
         cluster.execute(
                 "SELECT pg_create_logical_replication_slot('dropped', 'pgoutput')",
-                "SELECT pg_create_logical_replication_slot('prepared', 'pgoutput', twophase => true)",
                 "SELECT pg_drop_replication_slot('dropped')",
                 "SELECT pg_create_logical_replication_slot('unread', 'test_decoding')",
                 "SELECT pg_create_logical_replication_slot('stream', 'test_decoding', failover => true)");

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.Executors;
 import org.awaitility.Awaitility;
@@ -40,7 +41,9 @@ class DamageIT {
 
     @BeforeAll
     static void startThreeNodes() throws IOException {
-        cluster = TestCluster.start(folder, 3, PostgresPrograms.settings());
+        var settings = new HashMap<>(PostgresPrograms.settings());
+        settings.put("OMNISQL_POSTGRES_ALLOW_UNLOGGED", "true"); // The checks must skip their files.
+        cluster = TestCluster.start(folder, 3, settings);
     }
 
     @BeforeEach

@@ -98,7 +98,9 @@ class FailoverIT {
             assertThatThrownBy(() -> execute(inBlock, "COMMIT")).isInstanceOf(SQLException.class);
             assertThat(query(inBlock, "SELECT id FROM item ORDER BY id")).containsExactly("1", "2");
             execute(inBlock, "COMMIT PREPARED 'kept'", "TABLE prepared");
-            assertThat(query(inBlock, "TABLE scratch")).as("an unlogged table").isEmpty();
+            assertThat(query(inBlock, "TABLE scratch"))
+                    .as("a table that was declared unlogged")
+                    .containsExactly("1");
         }
         assertThat(followers.getLast().queryPostgres(started))
                 .as("a standby is promoted, or follows the new primary, without a restart")

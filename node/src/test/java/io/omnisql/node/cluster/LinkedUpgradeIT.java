@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,7 +47,9 @@ class LinkedUpgradeIT {
     @BeforeAll
     static void start() throws IOException, SQLException {
         UpgradeClient.nextPrograms();
-        cluster = TestCluster.start(folder, 3, PostgresPrograms.settings());
+        var settings = new HashMap<>(PostgresPrograms.settings());
+        settings.put("OMNISQL_POSTGRES_ALLOW_UNLOGGED", "true"); // A standby lacks the files of such tables.
+        cluster = TestCluster.start(folder, 3, settings);
         cluster.execute(
                 "CREATE TABLE page (id int PRIMARY KEY, v char(500) DEFAULT '') WITH (fillfactor = 10)",
                 "INSERT INTO page SELECT generate_series(1, 12000)",

@@ -113,6 +113,18 @@ class ReplayableStatementsTest {
     }
 
     @Test
+    void unloggedRelationsAreLoggedFromTheStart() throws IOException {
+        try (WireClient client = cluster.open(FOLLOWER)) {
+            client.run(
+                    "BEGIN; CREATE UNLOGGED TABLE a (id serial); CREATE UNLOGGED SEQUENCE b; SELECT 1 INTO UNLOGGED c");
+            client.run("ALTER TABLE a SET UNLOGGED");
+
+            assertThat(client.value("SELECT count(*) FROM pg_class WHERE relpersistence = 'u'"))
+                    .isEqualTo("0");
+        }
+    }
+
+    @Test
     void preparedStatementWithBackslashEscapesRunsAsWalLog() throws IOException, SQLException {
         try (WireClient client = cluster.open(LEADER)) {
             // PostgreSQL 19 refuses the setting, and has only the other spelling.

@@ -4,9 +4,11 @@ import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,19 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
 
     private static final Duration ATTEMPT = Duration.ofMillis(500);
 
+    /** Begins each answer, before the obstacle. That of release 0.2.0 is empty. */
+    private static final String ANSWER_MARK = "!";
+
+    /** What the leader does about data that a handover would lose. */
+    public enum LeaderRelease {
+        /** No other node is known to lead, or it has not answered. */
+        UNKNOWN,
+        /** It runs release 0.2.0, and loses them. */
+        EARLIER,
+        /** It saves them, or refuses the handover. */
+        GUARDS_DATA
+    }
+
     /** The part of replication that a transfer needs. */
     public interface Primaries {
         /**
@@ -29,6 +44,9 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
          * @param isImmediate whether the primary stops without a checkpoint
          */
         boolean handOver(@Nullable NodeId to, boolean isImmediate);
+
+        /** What a handover from this leader would lose; empty if nothing. While there is an obstacle, no handover starts. */
+        Optional<String> obstacle();
 
         /** The node whose primary admits clients according to this node's log; null if there is none. */
         @Nullable
@@ -54,16 +72,46 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
             if (leader != null && isReached(now, before, to)) {
                 return new Reply.Done(Map.of("leader", leader.value()));
             }
-            if (leader != null && (to == null ? leader.equals(before) : !leader.equals(to))) {
-                ask(now, leader, to, isImmediate);
-            }
+            CompletableFuture<String> answer =
+                    leader != null && (to == null ? leader.equals(before) : !leader.equals(to))
+                            ? ask(now, leader, to, isImmediate)
+                            : CompletableFuture.completedFuture("");
             var _ = watch.await(status -> isReached(status, before, to), ATTEMPT);
+            String text = answer.getNow("");
+            if (text.length() > ANSWER_MARK.length()) {
+                return refusal(text.substring(ANSWER_MARK.length()));
+            }
         }
         return Reply.unavailable(
                 "not_handed_over",
                 "no member with a usable PostgreSQL took over the leadership within " + timeout.toSeconds()
                         + " s; if the leader still runs a checkpoint, or a member still rewinds from it, the handover follows after that."
                         + " An immediate one does not wait, and costs such a member a snapshot");
+    }
+
+    /** The reply to a request that needs this node to give the leadership up, if it leads and must not. */
+    public Optional<Reply> refusal() {
+        Status status = watch.current();
+        return status.isLeading() && status.configuration().replicas().size() > 1
+                ? primaries.obstacle().map(HandOver::refusal)
+                : Optional.empty();
+    }
+
+    private static Reply refusal(String obstacle) {
+        return Reply.conflict("would_lose_data", "the leader stays, because " + obstacle, null);
+    }
+
+    /** Asks the leader for a handover to a member that cannot exist, to which only the form of the answer matters. Blocks for a moment. */
+    public LeaderRelease leaderRelease() {
+        Status status = watch.current();
+        NodeId leader = status.leader();
+        if (leader == null || leader.equals(status.node())) {
+            return LeaderRelease.UNKNOWN;
+        }
+        return call(leader, new NodeId(Long.MAX_VALUE), false)
+                .thenApply(answer -> answer.isEmpty() ? LeaderRelease.EARLIER : LeaderRelease.GUARDS_DATA)
+                .exceptionally(_ -> LeaderRelease.UNKNOWN)
+                .join();
     }
 
     private boolean isReached(Status status, @Nullable NodeId before, @Nullable NodeId to) {
@@ -74,26 +122,43 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
         return to == null ? !leader.equals(before) : leader.equals(to);
     }
 
-    private void ask(Status status, NodeId leader, @Nullable NodeId to, boolean isImmediate) {
+    /** Completes with the leader's answer, or with an empty text without one. */
+    private CompletableFuture<String> ask(Status status, NodeId leader, @Nullable NodeId to, boolean isImmediate) {
         if (leader.equals(status.node())) {
-            boolean _ = primaries.handOver(to, isImmediate);
-            return;
+            return CompletableFuture.completedFuture(begin(to, isImmediate));
         }
+        return call(leader, to, isImmediate).exceptionally(failure -> {
+            LOG.debugf(
+                    "The request to transfer the leadership did not reach the leader: cause=%s", failure.getMessage());
+            return "";
+        });
+    }
+
+    private String begin(@Nullable NodeId to, boolean isImmediate) {
+        return ANSWER_MARK
+                + (primaries.handOver(to, isImmediate)
+                        ? ""
+                        : primaries.obstacle().orElse(""));
+    }
+
+    private CompletableFuture<String> call(NodeId leader, @Nullable NodeId to, boolean isImmediate) {
         byte[] request = ByteBuffer.allocate(Long.BYTES + 1)
                 .putLong(to == null ? 0 : to.value())
                 .put((byte) (isImmediate ? 1 : 0)) // Earlier releases neither send nor read it.
                 .array();
-        var _ = peers.call(leader, PeerCalls.Kind.HAND_OVER, request, ATTEMPT).whenComplete((answer, failure) -> {
-            if (failure != null) {
-                LOG.debugf(
-                        "The request to transfer the leadership did not reach the leader: cause=%s",
-                        failure.getMessage());
-            }
-        });
+        return peers.call(leader, PeerCalls.Kind.HAND_OVER, request, ATTEMPT)
+                .thenApply(answer -> new String(answer, StandardCharsets.UTF_8))
+                .toCompletableFuture();
     }
 
     /** Transfers the leadership to another member if this node leads and another member can run the primary. Called before this node stops. */
     public void transferLeadership(Duration timeout) throws InterruptedException {
+        if (refusal().orElse(null) instanceof Reply.Refused refused) {
+            LOG.errorf(
+                    "The leadership is not transferred, and a stop of this node loses data: cause=%s",
+                    refused.message());
+            return;
+        }
         Status status = watch.current();
         boolean canLeave =
                 status.isLeading() && status.configuration().replicas().size() > 1;
@@ -111,8 +176,7 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
     /** Answers a peer's request to transfer the leadership of this node. */
     public byte[] answer(byte[] request) {
         long to = ByteBuffer.wrap(request).getLong();
-        boolean _ = primaries.handOver(
-                to == 0 ? null : new NodeId(to), request.length > Long.BYTES && request[Long.BYTES] != 0);
-        return new byte[0];
+        return begin(to == 0 ? null : new NodeId(to), request.length > Long.BYTES && request[Long.BYTES] != 0)
+                .getBytes(StandardCharsets.UTF_8);
     }
 }

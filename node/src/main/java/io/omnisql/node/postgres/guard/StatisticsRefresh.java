@@ -3,6 +3,7 @@ package io.omnisql.node.postgres.guard;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.jdbc.JdbcSession;
+import io.omnisql.postgres.jdbc.Queries;
 import io.omnisql.postgres.jdbc.QueryPool;
 import java.io.IOException;
 import java.time.Duration;
@@ -98,7 +99,7 @@ public final class StatisticsRefresh {
             try (JdbcSession session = queries.open(database, STATEMENT_MAX);
                     var watch = new Periodic()) {
                 int pid = session.single(BEGIN, row -> row.getInt(1));
-                watch.start("analyze-yield", YIELD_PERIOD, () -> giveWay(pid));
+                watch.start("analyze-yield", YIELD_PERIOD, () -> giveWay(queries, pid));
                 List<Table> tables = tables(session, database);
                 for (Table table : tables) {
                     if (!isWanted.getAsBoolean()) {
@@ -147,11 +148,12 @@ public final class StatisticsRefresh {
         }
     }
 
-    private void giveWay(int pid) {
+    /** Ends this session of the node if another one waits for its lock. */
+    static void giveWay(Queries queries, int pid) {
         try {
             queries.execute(YIELD, pid);
         } catch (IOException e) {
-            LOG.debugf("Cannot tell whether ANALYZE blocks a client: cause=%s", e.getMessage());
+            LOG.debugf("Cannot tell whether a session of the node blocks a client: cause=%s", e.getMessage());
         }
     }
 }

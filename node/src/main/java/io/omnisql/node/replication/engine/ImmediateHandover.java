@@ -6,8 +6,11 @@ import io.omnisql.node.replication.Primary;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jboss.logging.Logger;
 
 /**
@@ -25,13 +28,23 @@ final class ImmediateHandover {
 
     private final NodeLog log;
     private final LocalDatabase database;
-    private final ClientSessions sessions;
+    private final Function<Primary, CompletionStage<Void>> hold;
+    private final Consumer<NodeId> planned;
     private final AtomicBoolean isRunning = new AtomicBoolean();
 
-    ImmediateHandover(NodeLog log, LocalDatabase database, ClientSessions sessions) {
+    /**
+     * @param hold see {@link ClientSessions#hold}
+     * @param planned starts a handover with a clean stop, which alone keeps the rows of unlogged tables
+     */
+    ImmediateHandover(
+            NodeLog log,
+            LocalDatabase database,
+            Function<Primary, CompletionStage<Void>> hold,
+            Consumer<NodeId> planned) {
         this.log = log;
         this.database = database;
-        this.sessions = sessions;
+        this.hold = hold;
+        this.planned = planned;
     }
 
     /** Does not block. Does nothing unless this node runs the primary, or while an earlier handover runs. */
@@ -40,8 +53,7 @@ final class ImmediateHandover {
         if (primary != null && isRunning.compareAndSet(false, true)) {
             var _ = Thread.ofVirtual().name("immediate-handover").start(() -> {
                 try {
-                    finishTransactions(primary);
-                    transfer(primary, successor);
+                    handOver(primary, successor);
                 } finally {
                     isRunning.set(false);
                 }
@@ -49,9 +61,20 @@ final class ImmediateHandover {
         }
     }
 
+    private void handOver(Primary primary, NodeId successor) {
+        if (!database.unlogged().mayHaveWork()) {
+            finishTransactions(primary);
+            if (!database.unlogged().mayHaveWork()) { // One of those transactions may have created such a table.
+                transfer(primary, successor);
+                return;
+            }
+        }
+        planned.accept(successor);
+    }
+
     private void finishTransactions(Primary primary) {
         try {
-            Blocking.await(sessions.hold(primary), FINISH_MAX, "Transactions are open");
+            Blocking.await(hold.apply(primary), FINISH_MAX, "Transactions are open");
             Blocking.await(primary.barrier(), FINISH_MAX, "WAL is undecided");
         } catch (IOException unfinished) {
             LOG.infof("The leader hands over before its work has ended: cause=%s", unfinished.getMessage());

@@ -2,6 +2,7 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.cluster.transport.Identity;
+import io.omnisql.node.postgres.guard.SequenceValues;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -65,6 +67,7 @@ final class LocalDatabase implements Database {
     private final Listener listener;
     private final DamageMark damage;
     private final LogicalSlots slots;
+    private final UnloggedGuard unlogged;
     private final Leases leases;
     private final LongAdder earlyWalBytes = new LongAdder();
     private final AtomicInteger servedRewinds = new AtomicInteger();
@@ -117,6 +120,7 @@ final class LocalDatabase implements Database {
         this.snapshots = snapshots;
         this.listener = listener;
         this.slots = slots;
+        this.unlogged = new UnloggedGuard(server.queries(), parts.allowsUnlogged());
         this.leases = new Leases(log, parts.replica());
         this.damage = new DamageMark(files.damageFile());
         this.copy = files.copy();
@@ -137,6 +141,15 @@ final class LocalDatabase implements Database {
 
     Leases leases() {
         return leases;
+    }
+
+    UnloggedGuard unlogged() {
+        return unlogged;
+    }
+
+    /** What a planned handover from this node would lose; empty if nothing. */
+    Optional<String> obstacle() {
+        return slots.obstacle().or(unlogged::obstacle);
     }
 
     DamageMark damage() {
@@ -485,14 +498,16 @@ final class LocalDatabase implements Database {
     }
 
     @Override
-    public void shutDown() throws IOException {
+    public boolean shutDown() throws IOException {
         Primary admitted = primary;
+        SequenceValues sequences = null;
         if (admitted != null) {
             try {
                 Blocking.await(Objects.requireNonNull(running).prepareShutdown(), PREPARATION_MAX, "A checkpoint runs");
             } catch (IOException slow) {
                 LOG.info("A checkpoint still runs; the primary stops nevertheless");
             }
+            sequences = SequenceValues.find(server.queries());
             try {
                 Blocking.await(listener.hold(admitted), TRANSACTIONS_MAX, "Transactions are open");
             } catch (IOException open) {
@@ -502,23 +517,37 @@ final class LocalDatabase implements Database {
         endTerm();
         withdrawStandby();
         hasAcceptedSessions = false;
-        awaitShutdown(running);
+        UnloggedGuard.Outcome outcome = admitted == null ? UnloggedGuard.Outcome.UNCHANGED : unlogged.finish();
+        if (sequences != null) {
+            sequences.log();
+        }
+        boolean isDecided = awaitShutdown(running);
+        return outcome == UnloggedGuard.Outcome.UNCHANGED || (outcome == UnloggedGuard.Outcome.LOGGED && isDecided);
     }
 
-    /** A primary ends when the record of its shutdown is acknowledged. Without a majority only the end of the stream lets it go. */
-    private void awaitShutdown(@Nullable RunningPrimary stopping) throws IOException {
+    /**
+     * A primary ends when the record of its shutdown is acknowledged. Without a majority only the end of the stream lets it go. Returns
+     * whether it has ended in the first way.
+     */
+    private boolean awaitShutdown(@Nullable RunningPrimary stopping) throws IOException {
         long decided = 0;
         int pollsWithoutMajority = 0;
-        for (int poll = 0; poll < SHUTDOWN_POLLS_MAX && !server.shutDown(SHUTDOWN_POLL); poll++) {
+        boolean isStreaming = true;
+        for (int poll = 0; poll < SHUTDOWN_POLLS_MAX; poll++) {
+            if (server.shutDown(SHUTDOWN_POLL)) {
+                return isStreaming;
+            }
             if (stopping != null) {
                 long before = decided;
                 decided = stopping.decidedPosition();
                 pollsWithoutMajority = stopping.waitsForLog() && decided == before ? pollsWithoutMajority + 1 : 0;
                 if (pollsWithoutMajority == POLLS_WITHOUT_MAJORITY_MAX) {
                     stopping.close();
+                    isStreaming = false;
                 }
             }
         }
+        return false;
     }
 
     @Override

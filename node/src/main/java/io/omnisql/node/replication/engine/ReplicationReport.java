@@ -51,6 +51,9 @@ public final class ReplicationReport {
         all.addAll(parts.server().limits().warnings());
         all.addAll(checks.logicalReplicationWarnings());
         all.addAll(checks.collations().warnings());
+        if (database.primary() != null) {
+            all.addAll(database.unlogged().warnings());
+        }
         return all;
     }
 

@@ -120,6 +120,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
      * @param preferredLeader returns the member to which the others leave the primary during a major upgrade
      * @param snapshotRateKib maximum rate at which a snapshot is taken and sent, in KiB/s
      * @param readsWalEarly whether the leader appends WAL while its primary still flushes it
+     * @param allowsUnlogged whether unlogged tables and sequences stay so, and are emptied by each change of the leader
      */
     public record Parts(
             NodeId self,
@@ -137,6 +138,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
             Bootstrap bootstrap,
             int snapshotRateKib,
             boolean readsWalEarly,
+            boolean allowsUnlogged,
             CheckSettings checks,
             FatalError fatalError) {}
 
@@ -170,7 +172,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         this.checks = new BackgroundChecks(parts, log, database, machine);
         this.report = new ReplicationReport(parts, machine, database, progress, writes, checks);
         this.immediate = new ImmediateHandover(
-                log, database, primary -> Objects.requireNonNull(sessions).hold(primary));
+                log, database, primary -> Objects.requireNonNull(sessions).hold(primary), machine::handOver);
         this.resignation = new Resignation(parts, database, machine, immediate, reports);
         this.leadership = new Leadership(parts, log, database, machine, reports, checks.collations(), resignation);
         this.reads = new Reads(parts.replica, appliedIndex, parts.peers, parts.askedMembers, WAITERS_MAX);
@@ -199,6 +201,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         snapshots.requestHolds(periodic, log::status);
         clocks.start(periodic);
         new NewPrimaryStatistics(parts.server, database).start(periodic);
+        database.unlogged().start(periodic, database::primary, this::catalogVersion, clients);
         checks.start(this::catalogVersion, idleness);
         thread.start();
     }
@@ -247,7 +250,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
             synchronized (thread) {
                 boolean _ = Thread.interrupted(); // It was meant for a snapshot or a rewind.
             }
-            database.shutDown();
+            boolean _ = database.shutDown();
             database.kill();
         } catch (IOException e) {
             LOG.warnf("PostgreSQL could not be stopped cleanly: cause=%s", e.getMessage());
@@ -469,12 +472,18 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         return snapshots;
     }
 
-    /** Starts a planned handover to this member, or to the best one. Returns false if no such member can run the primary. */
+    /** Starts a planned handover to this member, or to the best one. Returns false if no such member can run the primary, or after an obstacle. */
     public boolean handOver(@Nullable NodeId to, boolean isImmediate) {
-        Optional<NodeId> successor = log.successor(to).filter(member -> !repairsAnchor(member));
+        Optional<NodeId> successor = log.successor(to)
+                .filter(member -> !repairsAnchor(member) && handoverObstacle().isEmpty());
         successor.ifPresent(isImmediate ? immediate::begin : machine::handOver);
         wake();
         return successor.isPresent();
+    }
+
+    /** What a planned handover from this leader would lose; empty if nothing. Never blocks. */
+    public Optional<String> handoverObstacle() {
+        return database.obstacle();
     }
 
     /** A planned handover waits for such a member, because it would lose slots. */
@@ -616,6 +625,16 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     }
 
     @Override
+    public CompletionStage<Void> refuseLocalSlots(long sinceNanos) {
+        return slots().refuseLocal(sinceNanos);
+    }
+
+    @Override
+    public boolean allowsUnlogged() {
+        return parts.allowsUnlogged;
+    }
+
+    @Override
     public Optional<SqlError> unavailability() {
         return reads.unavailability();
     }
@@ -647,7 +666,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         snapshots.close();
         try {
             endRejoin();
-            if (thread.isAlive() && !thread.join(STOP_MAX)) {
+            if (thread.isAlive() && !awaitStop()) {
                 LOG.warn("The node stops before its PostgreSQL has");
             }
             checks.awaitEnd();
@@ -657,6 +676,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         periodic.close();
         writes.giveUp();
         rewinds.close();
+    }
+
+    /** The rewrite of unlogged tables has its own bound. */
+    private boolean awaitStop() throws InterruptedException {
+        return thread.join(STOP_MAX) || (database.unlogged().isFinishing() && thread.join(UnloggedGuard.AT_STOP_MAX));
     }
 
     private void endRejoin() throws InterruptedException {

@@ -138,8 +138,11 @@ final class Resignation {
         }
     }
 
-    /** A slow leader is better than a lost logical slot. */
+    /** A slow leader is better than a lost slot or table. */
     private Optional<NodeId> choose(List<NodeId> successors, long nowNanos) {
+        if (database.obstacle().isPresent()) {
+            return Optional.empty();
+        }
         List<NodeId> keepingSlots = successors.stream()
                 .filter(member -> !database.slots().exist() || !reports.lacksAnchor(member))
                 .toList();

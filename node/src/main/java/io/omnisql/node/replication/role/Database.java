@@ -99,8 +99,11 @@ public interface Database {
     /** Whether the pg_rewind of a peer reads from the primary now. Does not block. */
     boolean servesRewind();
 
-    /** Stops the primary cleanly, after its open transactions, and lets its last WAL be decided. Every wait has a bound. */
-    void shutDown() throws IOException;
+    /**
+     * Stops the primary cleanly, after its open transactions, and lets its last WAL be decided. Every wait has a bound. Returns false if
+     * these data may have acknowledged rows that the log lacks, so that no other member should take over.
+     */
+    boolean shutDown() throws IOException;
 
     /** Whether pg_rewind is available. */
     boolean canRewind();

@@ -359,11 +359,11 @@ public final class RoleMachine {
                 && database.prepareShutdown();
     }
 
-    /** The primary's last WAL is decided before it leaves, so it can rejoin without a rewind. */
+    /** The primary's last WAL is decided before it leaves, so it can rejoin without a rewind. If it may not leave, it starts again. */
     private void handOver(NodeId successor, LongSupplier clock) throws IOException {
-        database.shutDown();
+        boolean mayLeave = database.shutDown();
         stop(clock);
-        if (!successor.equals(log.status().node())) {
+        if (mayLeave && !successor.equals(log.status().node())) {
             steps.accept(Step.HANDOVER_STOPPED);
             long now = clock.getAsLong();
             transferLeadership(successor, now, now);

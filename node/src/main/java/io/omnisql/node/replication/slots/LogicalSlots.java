@@ -4,6 +4,7 @@ import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.health.Warning;
 import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.postgres.guard.LocalSlots;
 import io.omnisql.node.postgres.guard.SlotGuard;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.postgres.server.PostgresServer;
@@ -11,6 +12,7 @@ import io.omnisql.postgres.server.SlotFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +49,7 @@ public final class LogicalSlots implements AutoCloseable {
     private final Executor workers =
             task -> Thread.ofVirtual().name("slot-request").start(task);
     private volatile @Nullable SlotRole role;
+    private volatile @Nullable LocalSlots local;
     private volatile Runnable listener = () -> {};
 
     // Only the thread that controls PostgreSQL uses these.
@@ -98,6 +101,13 @@ public final class LogicalSlots implements AutoCloseable {
         if (keepsAnchor() || primary.isBehind() || !primary.state().equals(SlotState.EMPTY)) {
             begin(primary);
         }
+        var watched = new LocalSlots(server.queries());
+        local = watched;
+        try {
+            watched.refresh();
+        } catch (IOException e) {
+            LOG.debugf("The new primary's slots are not listed yet: cause=%s", e.getMessage());
+        }
     }
 
     private void begin(SlotRole next) {
@@ -113,6 +123,7 @@ public final class LogicalSlots implements AutoCloseable {
     public void roleEnded() {
         SlotRole ended = role;
         role = null;
+        local = null;
         if (ended != null) {
             ended.close();
         }
@@ -159,6 +170,10 @@ public final class LogicalSlots implements AutoCloseable {
 
     /** Drops the slots that could fill the disk of this node or of another member, and reports them as lost. Blocks. */
     public void dropHarmful() throws IOException {
+        LocalSlots watched = local;
+        if (watched != null) {
+            watched.refresh();
+        }
         SlotRole current = role;
         if (current instanceof PrimarySlots primary) {
             primary.dropHarmful(members.get().stream()
@@ -176,31 +191,36 @@ public final class LogicalSlots implements AutoCloseable {
     /** Completes when a client may use or create slots. */
     public CompletionStage<Void> prepare() {
         return keepsAnchor() && role instanceof PrimarySlots primary
-                ? afterRestoration(primary, primary::prepare)
+                ? after(primary.restored(), primary::prepare)
                 : DONE;
     }
 
     /** Completes when the WAL has the slots that exist now. */
     public CompletionStage<Void> record() {
         return keepsAnchor() && role instanceof PrimarySlots primary
-                ? afterRestoration(primary, primary::record)
+                ? after(primary.restored(), primary::record)
                 : DONE;
     }
 
-    private CompletionStage<Void> afterRestoration(PrimarySlots primary, Periodic.Task task) {
-        return primary.restored()
-                .thenRunAsync(
-                        () -> {
-                            try {
-                                task.run();
-                            } catch (IOException e) {
-                                LOG.warnf(
-                                        "A session ends, because the replication slots could not be recorded: cause=%s",
-                                        e.getMessage());
-                                throw new UncheckedIOException(e);
-                            }
-                        },
-                        workers);
+    /** See {@link LocalSlots#refuseNew}. */
+    public CompletionStage<Void> refuseLocal(long sinceNanos) {
+        LocalSlots watched = local;
+        return watched == null ? DONE : after(DONE, () -> watched.refuseNew(sinceNanos));
+    }
+
+    private CompletionStage<Void> after(CompletionStage<Void> condition, Periodic.Task task) {
+        return condition.thenRunAsync(
+                () -> {
+                    try {
+                        task.run();
+                    } catch (IOException e) {
+                        LOG.warnf(
+                                "A session ends, because the replication slots could not be recorded: cause=%s",
+                                e.getMessage());
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                workers);
     }
 
     /** Answers a peer that fetches this node's anchor. */
@@ -251,7 +271,17 @@ public final class LogicalSlots implements AutoCloseable {
 
     /** What the primary cannot do for the slots. */
     public List<Warning> warnings() {
-        return role instanceof PrimarySlots primary ? primary.warnings() : List.of();
+        LocalSlots watched = local;
+        List<Warning> all = new ArrayList<>(watched == null ? List.of() : watched.warnings());
+        if (role instanceof PrimarySlots primary) {
+            all.addAll(primary.warnings());
+        }
+        return all;
+    }
+
+    /** The slot that a planned handover would lose, if any. */
+    public Optional<String> obstacle() {
+        return Optional.ofNullable(local).flatMap(LocalSlots::obstacle);
     }
 
     /** Sets the listener that runs when the {@link #status} may have changed. */

@@ -279,6 +279,10 @@ public interface NodeConfig {
         /** Folder with the programs of an installed PostgreSQL, which the node then runs instead of its own. It should have pg_rewind. */
         Optional<Path> programsFolder();
 
+        /** Whether UNLOGGED tables and sequences stay unlogged. Each change of the leader then empties them. Set it on all members. */
+        @WithDefault("false")
+        boolean allowUnlogged();
+
         /** PostgreSQL's parameters, except the reserved ones. The node follows their changes in the settings files. */
         Map<String, String> parameters();
     }

@@ -126,7 +126,8 @@ final class PrimaryLink implements Link {
         this.causes = tenure.replication().failureCauses();
         this.postgres = postgres;
         this.stall = new StallWatch(loop, primary, () -> lose(true));
-        this.replayable = new ReplayableStatements(primary.hasTablespaces());
+        this.replayable = new ReplayableStatements(
+                primary.hasTablespaces(), tenure.replication().allowsUnlogged());
         postgres.listen(new FromPostgres());
     }
 
@@ -216,15 +217,17 @@ final class PrimaryLink implements Link {
         }
     }
 
-    /** A request outside a transaction waits during a handover. The node's own short queries have no Start, and pass. */
+    /** A request outside a transaction waits during a handover or another pause. The node's own short queries have no Start, and pass. */
     private boolean mayTakeNext() {
         if (transaction != null || requests.nextSize() == 0 || requests.nextType() != Control.TYPE) {
             return true;
         }
-        if (tenure.handover().enter()) {
-            transaction = new CompletableFuture<>();
-        } else {
-            admission = Promise.promise().future(); // The end of the term closes the link.
+        while (transaction == null && admission.isComplete()) {
+            if (tenure.handover().enter()) {
+                transaction = new CompletableFuture<>();
+            } else { // In a handover the end of the term closes the link.
+                admitAfter(Stages.onLoop(loop, tenure.handover().resumed()), false);
+            }
         }
         return transaction != null;
     }
@@ -360,7 +363,7 @@ final class PrimaryLink implements Link {
         held.add(toClient.take());
         barrier = isDecided ? confirmed : confirmed.compose(_ -> Stages.onLoop(loop, startBarrier()));
         setPaused(isPaused);
-        var _ = barrier.onFailure(ended -> lose(confirmed.failed() && tenure.isCurrent()))
+        var _ = barrier.onFailure(cause -> failBarrier(cause, confirmed.failed() && tenure.isCurrent()))
                 .onSuccess(decided -> {
                     setPaused(isPaused);
                     deliver(held, status, isCut);
@@ -382,11 +385,22 @@ final class PrimaryLink implements Link {
                 : Future.succeededFuture();
     }
 
+    private void failBarrier(Throwable cause, boolean isStalled) {
+        if (cause.getCause() instanceof SqlFailure refused) {
+            end(BackendMessage.fatal(refused.error()));
+        } else {
+            lose(isStalled);
+        }
+    }
+
     private CompletionStage<Void> startBarrier() {
         Supplier<CompletionStage<Void>> wait =
                 running != null && running.showsIds ? primary::barrierWithIds : primary::barrier;
         return running != null && running.usesSlots
-                ? tenure.replication().recordSlots().thenCompose(_ -> wait.get())
+                ? tenure.replication()
+                        .refuseLocalSlots(running.startNanos)
+                        .thenCompose(_ -> tenure.replication().recordSlots())
+                        .thenCompose(_ -> wait.get())
                 : wait.get();
     }
 

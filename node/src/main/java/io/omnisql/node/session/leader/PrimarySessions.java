@@ -180,10 +180,15 @@ public final class PrimarySessions implements ClientSessions {
 
     @Override
     public CompletionStage<Void> hold(Primary primary) {
+        return pause(primary, new CompletableFuture<>());
+    }
+
+    @Override
+    public CompletionStage<Void> pause(Primary primary, CompletionStage<Void> end) {
         Tenure current = tenure(primary.term().id());
         return current == null
                 ? CompletableFuture.completedFuture(null)
-                : current.handover().begin();
+                : current.handover().pause(end);
     }
 
     private synchronized @Nullable Tenure tenure(long term) {

@@ -7,15 +7,21 @@ import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.CopyStrategy;
 import io.omnisql.postgres.sql.StatementHead;
 import io.omnisql.postgres.sql.StatementHead.Command;
+import io.omnisql.postgres.sql.UnloggedKeyword;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps statements from the primary whose replay depends on files instead of WAL: the copy or move of a database's folder, and the creation
  * of a tablespace. PostgreSQL runs them only as the single statement of a Query or a Parse, never from a function. The leader checks these
- * messages itself, because the client's node does not read all of them, and may run an earlier release. Not thread-safe.
+ * messages itself, because the client's node does not read all of them, and may run an earlier release.
+ *
+ * <p>It also removes the {@link UnloggedKeyword} from whole messages. That is only the quick way: the leader later finds the unlogged
+ * relations that it misses. Not thread-safe.
  */
 final class ReplayableStatements {
     private static final Pattern MAY_NAME_TABLESPACE =
@@ -33,13 +39,15 @@ final class ReplayableStatements {
             "Copy it with CREATE DATABASE ... TEMPLATE ... TABLESPACE pg_default.");
 
     private final boolean hasTablespaces;
+    private final boolean allowsUnlogged;
 
     /** That of the current message, while it is undecided. */
     private @Nullable StatementHead head;
 
     private boolean isWithinName;
 
-    ReplayableStatements(boolean hasTablespaces) {
+    ReplayableStatements(boolean hasTablespaces, boolean allowsUnlogged) {
+        this.allowsUnlogged = allowsUnlogged;
         this.hasTablespaces = hasTablespaces;
     }
 
@@ -52,7 +60,8 @@ final class ReplayableStatements {
         Command command = head == null ? Command.OTHER : read(frame, head);
         head = command == Command.UNDECIDED ? head : null;
         return switch (command) {
-            case UNDECIDED, OTHER -> frame;
+            case UNDECIDED -> frame;
+            case OTHER -> withLoggedRelations(frame);
             case CREATE_DATABASE -> withLoggedCopy(frame);
             case CREATE_TABLESPACE -> throw new SqlFailure(NEW_TABLESPACE);
             case ALTER_DATABASE -> {
@@ -89,13 +98,27 @@ final class ReplayableStatements {
         if (!isWhole(frame)) {
             throw new SqlFailure(UNREADABLE);
         }
-        Buffer message = Buffer.buffer(frame.bytes().getBytes());
-        int start = frame.type() == 'P' ? endOfText(message, Frames.HEADER_BYTES) + 1 : Frames.HEADER_BYTES;
-        byte[] sql = CopyStrategy.logged(message.getBytes(start, endOfText(message, start)))
-                .orElseThrow(() -> new SqlFailure(UNREADABLE));
-        Frames replacement = Frames.of(message.setBytes(start, sql));
-        boolean _ = replacement.next();
-        return replacement;
+        return edited(frame, CopyStrategy::logged).orElseThrow(() -> new SqlFailure(UNREADABLE));
+    }
+
+    private Frames withLoggedRelations(Frames frame) {
+        boolean hasText = frame.type() == 'Q' || frame.type() == 'P';
+        return hasText && !allowsUnlogged && isWhole(frame)
+                ? edited(frame, UnloggedKeyword::removed).orElse(frame)
+                : frame;
+    }
+
+    /** A copy of this whole Query or Parse with another text of the same length; empty if {@code edit} returns none. */
+    private static Optional<Frames> edited(Frames frame, Function<byte[], Optional<byte[]>> edit) {
+        Buffer message = frame.bytes();
+        int start = frame.type() == 'P'
+                ? Math.min(endOfText(message, Frames.HEADER_BYTES) + 1, message.length())
+                : Frames.HEADER_BYTES;
+        return edit.apply(message.getBytes(start, endOfText(message, start))).map(sql -> {
+            Frames replacement = Frames.of(Buffer.buffer(message.getBytes()).setBytes(start, sql));
+            boolean _ = replacement.next();
+            return replacement;
+        });
     }
 
     /** A larger message is whole only by chance. */

@@ -1,9 +1,11 @@
 package io.omnisql.node.session.stream;
 
+import io.omnisql.node.postgres.guard.LocalSlots;
 import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.leader.PrimarySessions;
 import io.omnisql.node.session.wire.Link;
+import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.SqlError;
@@ -93,8 +95,12 @@ final class BarrierSession implements Link.Listener {
         answers.add(bytes);
         while (answers.next()) {
             hasPlace |= answers.type() == 'D';
-            if (answers.type() == 'Z' && --readiesDue == 0) {
-                ready.complete();
+            if (answers.type() == 'E'
+                    && BackendMessage.sqlState(answers.bytes()).equals(LocalSlots.REFUSAL.sqlState())) {
+                ready.tryFail(
+                        new SqlFailure(LocalSlots.REFUSAL)); // SQL on the replication connection has created the slot.
+            } else if (answers.type() == 'Z' && --readiesDue == 0) {
+                ready.tryComplete();
             }
         }
     }

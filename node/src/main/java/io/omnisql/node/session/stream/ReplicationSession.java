@@ -1,5 +1,6 @@
 package io.omnisql.node.session.stream;
 
+import io.omnisql.node.postgres.guard.LocalSlots;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.backend.Servers;
@@ -49,6 +50,11 @@ public final class ReplicationSession {
 
     /** PostgreSQL's default. The server has none, because the node's own stream must wait for a majority. */
     private static final String DEFAULT_OPTIONS = "-c wal_sender_timeout=60s ";
+
+    /** The second column tells whether the stream would make a slot one of the {@link LocalSlots}. */
+    private static final String NAME_AND_SLOT = """
+            SELECT pg_catalog.current_setting('application_name'), EXISTS (
+                SELECT FROM pg_catalog.pg_replication_slots WHERE slot_name OPERATOR(pg_catalog.=) '%s' AND NOT temporary AND NOT two_phase)""";
 
     private static final SqlError NO_LEADER = SqlError.withHint(
             SqlState.CANNOT_CONNECT_NOW, "the replication connection has no leader with a majority", "Connect again.");
@@ -195,13 +201,19 @@ public final class ReplicationSession {
                     boolean isStart = command(query) == ReplicationCommand.START;
                     ownMessages = new OwnMessageFilter(isStart ? query : "");
                     state = isStart ? new CheckingName(requests.bytes(), false) : new Busy(false);
-                    link.write(isStart ? FrontendMessage.query("SHOW application_name") : requests.bytes());
+                    link.write(isStart ? FrontendMessage.query(checkBefore(query)) : requests.bytes());
                 }
                 case 'd', 'c', 'f' -> link.write(requests.bytes());
                 case 'X' -> close();
                 default -> throw new ProtocolViolation("a replication connection takes only simple queries");
             }
         }
+    }
+
+    private static String checkBefore(String start) {
+        return ReplicationCommand.twoPhaseSlot(start)
+                .map(NAME_AND_SLOT::formatted)
+                .orElse("SHOW application_name");
     }
 
     private ReplicationCommand command(String query) {
@@ -239,7 +251,11 @@ public final class ReplicationSession {
 
     private void checkName(CheckingName checking, char type) {
         if (type == 'D') {
-            String name = BackendMessage.texts(answers.bytes()).getFirst();
+            var row = BackendMessage.texts(answers.bytes());
+            if (row.size() > 1 && "t".equals(row.getLast())) {
+                throw new SqlFailure(LocalSlots.REFUSAL);
+            }
+            String name = row.getFirst();
             state = new CheckingName(checking.start, !PostgresServer.SYNCHRONOUS_STANDBY.equalsIgnoreCase(name));
         } else if (type == 'Z' && checking.isAllowed && sender != null) {
             state = new Busy(true);

@@ -324,7 +324,7 @@ final class SimulatedDatabase implements Database {
     }
 
     @Override
-    public void shutDown() throws IOException {
+    public boolean shutDown() throws IOException {
         check(!servesRewind(), "The handover of %s interrupts a rewind", node);
         change(() -> {
             PrimaryRun primary = runningPrimary();
@@ -334,6 +334,7 @@ final class SimulatedDatabase implements Database {
             }
             crash();
         });
+        return true;
     }
 
     @Override

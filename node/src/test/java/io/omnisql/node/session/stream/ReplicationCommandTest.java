@@ -3,6 +3,7 @@ package io.omnisql.node.session.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +26,9 @@ class ReplicationCommandTest {
                 "SELECT 'BASE_BACKUP'",
                 "CREATE_REPLICATION_SLOT \"pg_1_sync_2_3\" LOGICAL pgoutput (SNAPSHOT 'use')",
                 "CREATE_REPLICATION_SLOT shop TEMPORARY LOGICAL test_decoding",
+                "CREATE_REPLICATION_SLOT shop TEMPORARY LOGICAL pgoutput (TWO_PHASE)",
+                "CREATE_REPLICATION_SLOT two_phase LOGICAL pgoutput (TWO_PHASE false)",
+                "ALTER_REPLICATION_SLOT shop (FAILOVER true, TWO_PHASE 'off')",
                 "DROP_REPLICATION_SLOT \"shop\" WAIT",
                 "ALTER_REPLICATION_SLOT shop ( FAILOVER false );"
             })
@@ -45,6 +49,36 @@ class ReplicationCommandTest {
             })
     void refusesPhysicalReplication(String query) {
         assertThatThrownBy(() -> ReplicationCommand.of(query)).hasMessageStartingWith("0A000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE_REPLICATION_SLOT shop LOGICAL pgoutput TWO_PHASE",
+                "CREATE_REPLICATION_SLOT \"shop\" LOGICAL pgoutput (TWO_PHASE, SNAPSHOT 'nothing')",
+                "CREATE_REPLICATION_SLOT shop LOGICAL pgoutput (\"two_phase\" 'On');",
+                "ALTER_REPLICATION_SLOT shop (TWO_PHASE true)"
+            })
+    void refusesTwoPhaseForAPermanentSlot(String query) {
+        assertThatThrownBy(() -> ReplicationCommand.of(query)).hasMessageContaining("would not survive");
+    }
+
+    @Test
+    void physicalSlotMustBeTemporary() {
+        assertThatThrownBy(() -> ReplicationCommand.ofPhysical("CREATE_REPLICATION_SLOT \"a\" PHYSICAL (RESERVE_WAL)"))
+                .hasMessageContaining("would not survive");
+        assertThat(ReplicationCommand.ofPhysical("CREATE_REPLICATION_SLOT \"a\" TEMPORARY PHYSICAL (RESERVE_WAL)"))
+                .isEqualTo(ReplicationCommand.OTHER);
+    }
+
+    @Test
+    void findsTheSlotForWhichAStreamTurnsTwoPhaseOn() {
+        String start = "START_REPLICATION SLOT Shop LOGICAL 0/0 (proto_version '4', %s)";
+
+        assertThat(ReplicationCommand.twoPhaseSlot(start.formatted("two_phase 'on'")))
+                .contains("shop");
+        assertThat(ReplicationCommand.twoPhaseSlot(start.formatted("publication_names 'two_phase'")))
+                .isEmpty();
     }
 
     @ParameterizedTest
