@@ -1373,6 +1373,11 @@ spec:
                 default: {}
                 description: "PostgreSQL on each node."
                 properties:
+                  allowUnlogged:
+                    description: "Whether UNLOGGED tables and sequences stay unlogged.\
+                      \ Each change of the leader then empties them. If missing: they\
+                      \ are logged."
+                    type: "boolean"
                   owner:
                     default: "app"
                     description: "First database role. Its password is in the Secret\
@@ -4147,6 +4152,11 @@ spec:
                     default: {}
                     description: "PostgreSQL on each node."
                     properties:
+                      allowUnlogged:
+                        description: "Whether UNLOGGED tables and sequences stay unlogged.\
+                          \ Each change of the leader then empties them. If missing:\
+                          \ they are logged."
+                        type: "boolean"
                       owner:
                         default: "app"
                         description: "First database role. Its password is in the\

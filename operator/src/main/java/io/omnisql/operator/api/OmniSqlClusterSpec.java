@@ -305,7 +305,13 @@ public record OmniSqlClusterSpec(
             @JsonPropertyDescription(
                     "Rules of pg_hba.conf, such as 'hostssl omnisql app 10.0.0.0/8 scram-sha-256'. A client that matches none is refused. If missing: every role logs in by password.")
             @Nullable
-            List<String> pgHba) {
+            List<String> pgHba,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL)
+            @JsonPropertyDescription(
+                    "Whether UNLOGGED tables and sequences stay unlogged. Each change of the leader then empties them. If missing: they are logged.")
+            @Nullable
+            Boolean allowUnlogged) {
         /** Whether at most one field names PostgreSQL's image, for an object with the fields postgresql and images. */
         static final String ONE_IMAGE =
                 "!has(self.postgresql.version) || !self.postgresql.version.contains('.') || !has(self.images.postgres)";

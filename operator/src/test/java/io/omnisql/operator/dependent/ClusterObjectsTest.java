@@ -149,6 +149,19 @@ class ClusterObjectsTest {
     }
 
     @Test
+    void nodesAllowUnloggedTablesOnRequest() {
+        var cluster = SampleCluster.ofYaml("""
+                apiVersion: omnisql.io/v1alpha1
+                kind: OmniSqlCluster
+                metadata: {name: orders}
+                spec: {storage: {size: 10Gi}, postgresql: {allowUnlogged: true}}
+                """);
+
+        assertThat(Serialization.asJson(NodePod.template(desired(cluster, true))))
+                .contains("{\"name\":\"OMNISQL_POSTGRES_ALLOW_UNLOGGED\",\"value\":\"true\"}");
+    }
+
+    @Test
     void podsNameNoUserIfThePlatformAssignsIt() {
         var cluster = SampleCluster.ofYaml("""
                 apiVersion: omnisql.io/v1alpha1

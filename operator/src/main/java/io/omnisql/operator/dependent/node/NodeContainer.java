@@ -109,6 +109,9 @@ public final class NodeContainer {
         if (!logging.clientData()) { // Only then, so that a new operator replaces no pods for it.
             environment.add(env("OMNISQL_LOGGING_CLIENT_DATA", "false"));
         }
+        if (Boolean.TRUE.equals(desired.spec().postgresql().allowUnlogged())) {
+            environment.add(env("OMNISQL_POSTGRES_ALLOW_UNLOGGED", "true"));
+        }
         if (!desired.encrypted()) {
             environment.add(env("OMNISQL_PEER_SECRET_FILE", PeerSecret.FOLDER + "/" + PeerSecret.SECRET));
         }
