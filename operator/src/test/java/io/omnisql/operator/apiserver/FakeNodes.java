@@ -54,6 +54,7 @@ final class FakeNodes implements AutoCloseable {
     private boolean refusesRecovery;
     private long preparedTransactions;
     private boolean refusesJoins;
+    private boolean refusesHandOvers;
     private int parametersStatus = 200;
     private Object parametersAnswer = Map.of();
     private Map<String, Long> space = Map.of();
@@ -264,6 +265,11 @@ final class FakeNodes implements AutoCloseable {
         parametersAnswer = body;
     }
 
+    /** Makes the leader stay, as one with data that a handover would lose. */
+    synchronized void refuseHandOvers() {
+        refusesHandOvers = true;
+    }
+
     /** Makes empty nodes refuse to join. */
     synchronized void refuseJoins() {
         refusesJoins = true;
@@ -367,8 +373,8 @@ final class FakeNodes implements AutoCloseable {
                 yield 200;
             }
             case "leadership" -> {
-                leader = body.get("memberId").asLong();
-                yield 200;
+                leader = refusesHandOvers ? leader : body.get("memberId").asLong();
+                yield refusesHandOvers ? 409 : 200;
             }
             case "retire" -> {
                 disk.state = "Joining";

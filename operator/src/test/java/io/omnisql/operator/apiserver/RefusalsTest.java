@@ -131,6 +131,24 @@ class RefusalsTest {
     }
 
     @Test
+    void rolloutKeepsTheLeaderThatWouldLoseData() {
+        operator.apply("{replicas: 3, storage: {size: 5Gi}}");
+        var _ = operator.awaitReady(3);
+        var leader = client.pods().inNamespace(operator.namespace()).withName("db-0");
+        String uid = leader.require().getMetadata().getUid();
+        operator.nodes().refuseHandOvers();
+
+        operator.apply("{replicas: 3, storage: {size: 5Gi}, logging: {level: DEBUG}}");
+
+        await().atMost(RunningOperator.TIMEOUT)
+                .until(() -> operator.nodes().calls().stream()
+                                .filter("leadership 0"::equals)
+                                .count()
+                        > 1);
+        assertThat(leader.require().getMetadata().getUid()).isEqualTo(uid);
+    }
+
+    @Test
     void sizeCanBeSetBackWhileNewMembersAreAwaited() {
         allowExpansion();
         operator.apply("{replicas: 1, storage: {size: 6Gi}}");

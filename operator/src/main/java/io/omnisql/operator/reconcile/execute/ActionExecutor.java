@@ -133,6 +133,10 @@ public final class ActionExecutor {
         try {
             admin.handOver(access(observation, handOver.via()), handOver.memberId());
         } catch (NodeRefusal refusal) {
+            if (refusal.isConflict()) { // The leader has data that would be lost, so no step may go on without the
+                // transfer.
+                throw refusal;
+            }
             var forgotten = clock.instant().minus(REMEMBERED);
             refusedHandOvers.values().removeIf(at -> at.isBefore(forgotten));
             refusedHandOvers.put(cluster.getMetadata().getUid(), clock.instant());
