@@ -24,22 +24,26 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class MachinesIT {
     private static final String FOLDER = "~/.local/share/omnisql/member";
+    private static final String PROGRAMS = System.getenv().getOrDefault("OMNISQL_TEST_POSTGRES_PROGRAMS", "");
     /** A busy machine must cause no elections. */
-    private static final String OPTIONS = " --set omnisql.timing.election-timeout-ticks=40";
+    private static final String OPTIONS =
+            " --set omnisql.timing.election-timeout-ticks=40 --set omnisql.postgres.programs-folder=" + PROGRAMS;
 
     private final Network network = new Network();
     private @Nullable Unpacked archive;
 
     @BeforeEach
     void createMachines(@TempDir Path folder) throws Exception {
-        boolean isPossible = Files.isExecutable(Path.of("/usr/bin/psql")) && Network.isPossible();
+        boolean isPossible =
+                !PROGRAMS.isEmpty() && Files.isExecutable(Path.of("/usr/bin/psql")) && Network.isPossible();
         if (!isPossible) {
-            System.err.println("SKIPPED: MachinesIT needs root, network namespaces, ip and /usr/bin/psql");
+            System.err.println(
+                    "SKIPPED: MachinesIT needs root, network namespaces, ip, /usr/bin/psql and OMNISQL_TEST_POSTGRES_PROGRAMS");
         }
         Assumptions.assumeTrue(isPossible);
         network.create(3);
         archive = new Unpacked(folder);
-        // With a shared cache, the embedded PostgreSQL is unpacked only once.
+        // What the programs keep in their cache is made only once.
         archive.ok("mkdir cache machine-{1..3} && for home in machine-*; do ln -s ../cache $home/.cache; done");
     }
 

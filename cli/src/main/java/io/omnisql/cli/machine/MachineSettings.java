@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * @param chosen further settings of the user
  */
 public record MachineSettings(MachineFolder folder, Endpoints endpoints, boolean isFirst, Map<String, String> chosen) {
-    static final String PROGRAMS = "omnisql.postgres.programs-folder";
+    private static final String PROGRAMS = "omnisql.postgres.programs-folder";
     private static final String MARKER = "omnisql.bootstrap.marker-file";
     private static final String PEER_ADDRESS = "omnisql.peer.address";
     private static final String TLS = "cluster";
@@ -36,6 +36,13 @@ public record MachineSettings(MachineFolder folder, Endpoints endpoints, boolean
                     "Install PostgreSQL " + version() + " in " + debianPrograms() + ", or name its folder with --set "
                             + PROGRAMS);
         }
+        if (!hasInstalledPostgres() && !endpoints.listen().matches("localhost|127[.\\d]+")) {
+            throw new Failure(
+                    ExitCode.USAGE,
+                    "The embedded PostgreSQL has old libraries, and must not serve the network. Install PostgreSQL "
+                            + version() + " in " + debianPrograms() + ", or name its folder with --set " + PROGRAMS
+                            + "=FOLDER");
+        }
         if (folder.path().toString().matches("(?s).*[,\\\\].*")) { // The setting for the trusted authorities is a list.
             throw new Failure(ExitCode.USAGE, "Choose a folder without a comma or backslash in its path, with --data");
         }
@@ -47,6 +54,13 @@ public record MachineSettings(MachineFolder folder, Endpoints endpoints, boolean
                 throw new Failure(ExitCode.USAGE, "--set: this command decides " + key + " itself");
             }
         }
+    }
+
+    /** Whether the node runs another PostgreSQL than the embedded one. The installer of the service installs one. */
+    boolean hasInstalledPostgres() {
+        return chosen.containsKey(PROGRAMS)
+                ? !chosen.get(PROGRAMS).isBlank()
+                : folder.equals(MachineFolder.OF_SERVICE) || hasDebianPrograms();
     }
 
     private PostgresVersion version() {

@@ -162,7 +162,7 @@ public final class Setup {
             process.stop();
             folder.write(NodeSettings.FILE, text);
         }
-        if (folder.settings().text(MachineSettings.PROGRAMS).isEmpty()) {
+        if (!settings.hasInstalledPostgres()) {
             terminal.note(
                     "Warning: PostgreSQL 17 was not found. The node runs its embedded one, which is not for production");
         }

@@ -67,6 +67,17 @@ class MachineCommandsTest {
         assertThat(member.toFile().list()).containsExactly(file);
     }
 
+    /** The empty setting chooses the embedded PostgreSQL also on a machine that has Debian's. */
+    @ParameterizedTest
+    @CsvSource({"init", "join localhost:9000 --token TOKEN"})
+    void embeddedPostgresDoesNotServeTheNetwork(String command) {
+        String options = " --address localhost --listen 0.0.0.0 --set omnisql.postgres.programs-folder=";
+
+        assertThat(run(command.replace("TOKEN", TOKEN) + options)).isEqualTo(2);
+        assertThat(err.toString()).contains("must not serve the network");
+        assertThat(folder).isEmptyDirectory();
+    }
+
     @Test
     void initDoesNotContinueAJoin() throws IOException {
         Path member = Files.createDirectory(folder.resolve("member"));
