@@ -76,6 +76,7 @@ resource "google_container_cluster" "this" {
   enable_legacy_abac          = false
 
   # The first pool cannot be configured later: it goes, and ours, below, come.
+  # Provider 8.9.0 deprecates this argument, but only GKE 1.36.4 and newer can create a cluster without a pool.
   remove_default_node_pool = true
   initial_node_count       = 1
 
@@ -113,6 +114,10 @@ resource "google_container_cluster" "this" {
     dns_endpoint_config {
       # "External" means from outside of the network; IAM decides who.
       allow_external_traffic = true
+    }
+    # authorized_networks needs them, and providers after 8.12.0 no longer turn them on.
+    ip_endpoints_config {
+      enabled = true
     }
   }
 

@@ -82,6 +82,13 @@ variable "authorized_networks" {
     condition     = alltrue([for cidr in values(var.authorized_networks) : can(cidrhost(cidr, 0)) && cidr != "0.0.0.0/0"])
     error_message = "Each is an IPv4 range, and none is the whole Internet."
   }
+  validation {
+    condition = !anytrue([
+      for cidr in values(var.authorized_networks) :
+      can(regex("^(10|127|169[.]254|192[.]168|172[.](1[6-9]|2[0-9]|3[01])|100[.](6[4-9]|[7-9][0-9]|1[01][0-9]|12[0-7]))[.]", cidr))
+    ])
+    error_message = "GKE refuses a private range here. Name the public address from which that network reaches Google, or use the DNS endpoint."
+  }
 }
 
 variable "release_channel" {

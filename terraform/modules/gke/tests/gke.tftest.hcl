@@ -122,6 +122,10 @@ run "the_public_endpoint_opens_for_named_networks_only" {
     condition     = [for block in google_container_cluster.this.master_authorized_networks_config[0].cidr_blocks : block.cidr_block] == ["198.51.100.0/24"]
     error_message = "And only it is let in."
   }
+  assert {
+    condition     = google_container_cluster.this.control_plane_endpoints_config[0].ip_endpoints_config[0].enabled
+    error_message = "The endpoint must not depend on the provider's default."
+  }
 }
 
 run "without_a_key_of_its_own" {
@@ -139,6 +143,14 @@ run "refuses_the_whole_internet" {
   command = plan
   variables {
     authorized_networks = { everybody = "0.0.0.0/0" }
+  }
+  expect_failures = [var.authorized_networks]
+}
+
+run "refuses_a_private_range" {
+  command = plan
+  variables {
+    authorized_networks = { office = "198.51.100.0/24", vpn = "172.20.0.0/16" }
   }
   expect_failures = [var.authorized_networks]
 }
