@@ -401,6 +401,10 @@ spec:
                     description: "Copies databases of an existing PostgreSQL, once,\
                       \ as the first role."
                     properties:
+                      allowOtherCollation:
+                        description: "Whether text may sort in another order than\
+                          \ at the source."
+                        type: "boolean"
                       clientCertificateSecretName:
                         description: "With tls.clientAuth Required: name of a Secret\
                           \ with a client certificate in tls.crt and tls.key."
@@ -428,12 +432,12 @@ spec:
                         minimum: 60.0
                         type: "integer"
                       requireEqualCounts:
-                        description: "Whether the import fails if row counts differ,\
-                          \ as after writes at the source."
+                        description: "No effect: different row counts are always an\
+                          \ error."
                         type: "boolean"
                       roles:
-                        description: "Whether to keep the source's roles, passwords,\
-                          \ owners, privileges and settings."
+                        description: "No effect: every import keeps roles, owners\
+                          \ and privileges."
                         type: "boolean"
                       sourceSecretName:
                         description: "Name of a Secret with the URI or connection\

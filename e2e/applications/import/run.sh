@@ -12,6 +12,7 @@ export PGDATABASE=import_$$
 stop() {
   stop_plain_postgresql "$work" || true
   dropdb --force "$PGDATABASE" || true
+  psql -Xq -d omnisql -c 'DROP ROLE IF EXISTS postgres, reader, clerk, auditor, twin' || true
   rm -rf "$work"
 }
 trap stop EXIT
@@ -88,10 +89,10 @@ sql -c 'CREATE SCHEMA tools'
 admin databases "{\"name\": \"$PGDATABASE\", \"extensions\": [{\"name\": \"pgstattuple\", \"schema\": \"tools\"}]}"
 expect "$uri" 2 "must be able to read everything"
 at_source sql -c 'ALTER ROLE reader BYPASSRLS'
-# The policy comes after all rows and large objects.
-expect "$uri" 2 'role "auditor" does not exist'
+at_source sql -c 'CREATE CAST (varchar AS uuid) WITH INOUT'
+expect "$uri" 2 'the cluster refuses cast'
 is_untouched
-sql -c 'CREATE ROLE auditor'
+at_source sql -c 'DROP CAST (varchar AS uuid)'
 
 echo "A database with other data"
 sql -c 'CREATE TABLE mine AS SELECT 1 AS n'
@@ -138,8 +139,10 @@ await sql -c "SELECT count(*) = 1 FROM pg_locks JOIN pg_database d ON d.oid = da
 at_source sql -c "$end_sessions 'holder'" >/dev/null
 ends_with 0 "imported 127.0.0.1:$port/shop"
 { wait "$second" && grep 'was imported before' "$work/second"; } || fail "The second run failed: $(cat "$work/second")"
+# The importing role administers the imported roles, and has their privileges only on request.
+sql -c 'GRANT postgres, clerk TO CURRENT_USER WITH INHERIT TRUE'
 # The schema public of the source was created again, so its dump has remarks and a comment about it.
-contents() { pg_dump --no-owner --no-privileges --no-publications | grep -v '^$\|^--\|^\\\(un\)\?restrict \|^COMMENT ON SCHEMA public'; }
+contents() { pg_dump --no-publications | grep -v '^$\|^--\|^\\\(un\)\?restrict \|^COMMENT ON SCHEMA public'; }
 diff <(at_source contents) <(contents)
 
 echo "Repetitions keep later writes, and do not need the source"
@@ -148,4 +151,3 @@ at_source sql -c 'ALTER ROLE reader NOLOGIN'
 expect "$uri" 0 "was imported before"
 expect "$keywords dbname=other" 2 "is not empty"
 [ "$(sql -c 'SELECT count(*), max(id) FROM customer')" = '501|501' ] || fail "A repetition has changed the rows"
-sql -c 'DROP POLICY audit ON note' -c 'DROP ROLE auditor'

@@ -4,6 +4,8 @@ CREATE ROLE clerk;
 CREATE ROLE auditor;
 ALTER TABLE customer OWNER TO clerk;
 GRANT SELECT ON purchase TO clerk;
+-- The owner of the views is no superuser in the cluster.
+GRANT SELECT ON customer TO postgres;
 GRANT SELECT ON LARGE OBJECT 4711 TO reader;
 
 CREATE SCHEMA tools;

@@ -19,8 +19,17 @@ error (rank, message) AS (
                    min(name), count(*))
     FROM fact WHERE kind = 'unreadable' HAVING count(*) > 0
   UNION ALL
-  SELECT 4, format('role "%s" does not exist, but a policy names it. Import the roles too, or create the role first (spec.roles)', name)
-    FROM fact WHERE kind = 'policy role' AND NOT :keeps_roles AND name NOT IN (SELECT rolname FROM pg_roles)
+  SELECT 4, format('the restrictive policy %s would not apply to role "%s", whose membership in "%s" is not copied. Name that role in the policy',
+                   name, member, role)
+    FROM fact JOIN source_membership ON role = data ->> 'role'
+   WHERE kind = 'restrictive policy' AND inherit_option AND NOT is_copied AND NOT data -> 'roles' ? member
+  UNION ALL
+  -- An object that the cluster lacks comes with its extension, or never.
+  SELECT 4, format('PUBLIC would get %s on %s, which the source has revoked. Revoke it in the target database as superuser, or grant it at the source',
+                   data ->> 'privilege', name)
+    FROM fact, LATERAL (SELECT CASE data ->> 'privilege' WHEN 'EXECUTE' THEN has_function_privilege('public', to_regprocedure(name), 'EXECUTE')
+                               ELSE has_table_privilege('public', to_regclass(name), 'SELECT') END) AS here (is_granted)
+   WHERE kind = 'revoked' AND CASE WHEN is_granted IS NULL THEN data -> 'of_extension' = 'true' ELSE is_granted OR :'state' = 'missing' END
   UNION ALL
   SELECT 4, format('role "%s" owns objects, but the importing role does not administer it in the cluster. Change their owner at the source', name)
     FROM fact WHERE kind = 'owner' AND name <> 'pg_database_owner' AND name NOT IN (TABLE managed_role)
@@ -39,15 +48,10 @@ warning (rank, message) AS (
   SELECT 1, format('extension "%s" is in schema %s at the source, but in %s here', name, data ->> 'schema', extnamespace::regnamespace)
     FROM fact JOIN installed ON extname = name WHERE kind = 'extension' AND data ->> 'schema' <> extnamespace::regnamespace::text
   UNION ALL
-  SELECT 2, format('the default collation changes from %s to %s, so text can sort differently', before, after)
-    FROM fact, pg_database, LATERAL (SELECT data ->> 'collation', coalesce(datlocale, datcollate)) AS c (before, after)
-   WHERE kind = 'database' AND datname = CASE :'state' WHEN 'missing' THEN 'template0' ELSE :'database' END
-     AND before <> after AND NOT ARRAY[before, after] <@ ARRAY['C', 'POSIX', 'C.UTF-8', 'C.utf8']
-  UNION ALL
   SELECT 3, format('%s is not copied', name) FROM fact WHERE kind = 'left out'
   UNION ALL
   SELECT 4, format('it keeps its owner; role "%s" gets its privileges on the database and on the schema public', data ->> 'owner')
-    FROM fact WHERE kind = 'database' AND :keeps_roles AND :'database' = 'omnisql' AND data ->> 'owner' <> current_user
+    FROM fact WHERE kind = 'database' AND :'database' = 'omnisql' AND data ->> 'owner' <> current_user
   UNION ALL
   SELECT 5, format('the setting %s%s is not copied, because %s', name, ' of role "' || role || '"', obstacle)
     FROM source_setting WHERE in_database AND obstacle IS NOT NULL

@@ -1,6 +1,6 @@
 -- Target, after load.sql: prints how the roles would differ from those of the source.
 SELECT 'error: the importing role needs CREATEROLE and CREATEDB to import roles. Import as the first role'
-  FROM pg_roles WHERE :keeps_roles AND rolname = current_user AND NOT (rolcreaterole AND rolcreatedb);
+  FROM pg_roles WHERE rolname = current_user AND NOT (rolcreaterole AND rolcreatedb);
 
 -- A role that exists may come from an earlier run, so it gets the warnings of a new one unless the difference is gone.
 WITH warning (role, message) AS (

@@ -9,7 +9,7 @@ check_target() {
   target_sql --field-separator=' ' <<<"SELECT current_setting('server_version_num')::int / 10000,
     EXISTS (SELECT FROM pg_roles WHERE rolsuper AND pg_has_role(session_user, oid, 'SET')), current_database()"
   read -r version is_superuser first_database <"$work/result"
-  [ "$is_superuser" = f ] || $allows_superuser || refuse "the source's code must not run as superuser. Import as the first role"
+  [ "$is_superuser" = f ] || refuse "the source's code must not run as superuser. Import as the first role"
   PATH=/usr/lib/postgresql/$version/bin:$PATH
   for program in pg_restore pg_dump; do
     [[ $("$program" --version 2>/dev/null) =~ \)\ ([0-9]+) && ${BASH_REMATCH[1]} -ge 16 ]] ||
@@ -38,28 +38,47 @@ inspect_database() {
   fi
 }
 
-# Writes the file "facts", which load.sql reads.
-describe_source() { source_sql --file="$library/describe.sql" >"$work/facts" || source_failed; }
+# Writes the file "facts", which load.sql reads. Sets source_collation, and new_collation for a database that the import creates.
+describe_source() {
+  source_sql --file="$library/describe.sql" >"$work/facts" || source_failed
+  source_collation=$(source_sql --set=database="$source_database" --file="$library/collation.sql") || source_failed
+  # ICU brings its locales to every member. Another member may lack a locale of the C library, and could not open the database.
+  new_collation=""
+  [[ $source_collation != 'LOCALE_PROVIDER icu '* ]] || new_collation=$source_collation
+}
+
+# Adds a finding if text would sort in another order than at the source.
+check_collation() {
+  local collation=$new_collation
+  if [ "$state" != missing ]; then
+    target_sql < <(sql collation)
+    collation=$(cat "$work/result")
+  fi
+  [ "$collation" != "$source_collation" ] || return 0
+  local problem="database $target_database: text would sort in another order. The source has ${source_collation:-the order of the code points}, \
+and the target ${collation:-the order of the code points}"
+  if $allows_other_collation; then
+    echo "warning: $problem"
+  else
+    echo "error: $problem. Import into a database that you have created like the source, or accept that with --allow-other-collation \
+(allowOtherCollation)"
+  fi >>"$work/findings"
+}
 
 # Checks source_database against the connection and state of inspect_database.
 check_database() {
   local version entry
   version=$(source_sql --command="SELECT current_setting('server_version_num')::int / 10000") || source_failed
-  [[ $version =~ ^[0-9]+$ && $version -le $client_version ]] ||
-    refuse "pg_dump cannot read this version of PostgreSQL; the source must be 9.2 to $client_version (server version: $version)"
-  if [ "$version" -lt 10 ]; then
-    if $keeps_roles || $only_checks; then refuse "--roles and --check need a source with PostgreSQL 10 or newer"; fi
-    echo "warning: a source before PostgreSQL 10 is not checked in advance" >>"$work/findings"
-    return
-  fi
+  [[ $version =~ ^[0-9]+$ && $version -ge 10 && $version -le $client_version ]] ||
+    refuse "the source must have PostgreSQL 10 to $client_version (server version: $version)"
   describe_source
+  check_collation
   target_sql --set=state="$state" < <(sql begin load check-database check-roles)
   cat "$work/result" >>"$work/findings"
   if grep -q '^unreadable' "$work/facts"; then return; fi
   # Unlike --schema-only, this includes the refreshes of materialized views.
   dump --section=pre-data --section=post-data --no-blobs >"$work/schema" || source_failed
   [ "$state" = imported ] || grep -q '^error: ' "$work/result" || try_schema
-  $keeps_roles || return 0
   system_privileges "$work/schema" | sort -n | while read -r _ _ _ _ _ entry; do
     echo "warning: database $target_database: privileges on ${entry% *} are not copied, because it belongs to PostgreSQL or to an extension"
   done >>"$work/findings"

@@ -20,14 +20,14 @@ CREATE TEMP TABLE difference ON COMMIT DROP AS
 SELECT * FROM source_count FULL JOIN target_count USING (nspname, relname) WHERE at_source IS DISTINCT FROM at_target;
 
 \o comparison
-SELECT format('warning: database %s: the row counts of %I.%I differ: source=%s target=%s',
+SELECT format('error: database %s: the row counts of %I.%I differ: source=%s target=%s',
               :'database', nspname, relname, coalesce(at_source::text, 'missing'), coalesce(at_target::text, 'missing'))
   FROM difference ORDER BY nspname, relname;
 SELECT format('database %s: the row counts are equal: tables=%s rows=%s', :'database', count(*), coalesce(sum(at_target), 0))
   FROM target_count WHERE nspname <> 'pg_catalog' HAVING NOT EXISTS (TABLE difference);
 \o
 
-SELECT :requires_equal_counts AND EXISTS (TABLE difference) AS refuses \gset
+SELECT EXISTS (TABLE difference) AS refuses \gset
 \if :refuses
   DO $$ BEGIN RAISE 'the row counts of database % differ, so it stays empty. Stop the writes at the source', current_database(); END $$;
 \endif

@@ -33,7 +33,6 @@ find_existing() {
 select_entries() {
   local early='^[0-9; ]+BLOB ' late='^[0-9; ]+(ACL|DEFAULT ACL|MATERIALIZED VIEW DATA) '
   grep -avEf "$work/existing" "$work/contents" >"$work/objects" || return
-  $keeps_roles || return 0
   system_privileges "$work/beginning" >"$work/skipped" &&
     grep -avxFf "$work/skipped" "$work/objects" | sed -nE "/$late/p" >"$work/privileges" &&
     sed -nE "/$early/p" "$work/objects" >"$work/large-objects" &&
@@ -44,7 +43,6 @@ select_entries() {
 # A row can also read "COMMIT;", so only the end of the output is edited.
 restore_objects() {
   local options=(--file=- --use-list="$work/objects" --single-transaction --no-tablespaces) end end_bytes=256
-  $keeps_roles || options+=(--no-owner)
   end=$(
     {
       { cat "$work/beginning" - || true; } | pg_restore "${options[@]}" | tee --output-error=exit /dev/fd/4 | head -c -$end_bytes >&3
@@ -63,32 +61,21 @@ restore_as_owners() {
 }
 
 # Prints SQL for all selected entries. The standard input has the rest of the archive.
-restore() {
-  if $keeps_roles; then
-    restore_as_owners large-objects && restore_objects && restore_as_owners privileges
-  else
-    restore_objects
-  fi
-}
+restore() { restore_as_owners large-objects && restore_objects && restore_as_owners privileges; }
 
 # Prints SQL that compares the row counts. The source is counted after the dump, so that inserts and deletes since its snapshot show.
 compare_counts() {
-  if source_sql --file="$library/count.sql" >"$work/source-counts" </dev/null; then
-    sql compare
-  elif $requires_equal_counts; then
+  if ! source_sql --file="$library/count.sql" >"$work/source-counts" </dev/null; then
     echo 1 >"$work/source.failed"
     return 1
   fi
+  sql compare
 }
 
 # Translates the archive on the standard input to one transaction. It prints COMMIT only if every step has succeeded.
 translate() {
-  read_contents && select_entries && sql begin inspect || return
-  if $keeps_roles; then
-    sql load before-owners mark && restore && compare_counts && sql settings after-owners
-  else
-    sql mark && restore && compare_counts
-  fi && echo 'COMMIT;'
+  read_contents && select_entries && sql begin inspect load before-owners mark &&
+    restore && compare_counts && sql settings after-owners && echo 'COMMIT;'
 }
 
 # is_cause STEP: whether this step of the pipeline has failed, and not only because it lost its reader.
@@ -117,11 +104,7 @@ copy_database() {
   rm -f "$work"/*.failed
   : >"$work/comparison"
   run_pipeline
-  [ -s "$work/comparison" ] || warn "the row counts were not compared, because the source failed: $(head -n 1 "$work/source.log")"
   report <(sed -nE 's/^psql:[^ ]* WARNING: +0100[67]: /warning: /p' "$work/target.log") # A GRANT or REVOKE without effect.
   report <(grep -aEf "$work/existing" "$work/contents" |
     sed -n 's/^[0-9; ]* TABLE DATA /warning: not copied, because only a superuser can write to this table of an extension: /p')
-  ! $keeps_roles || return 0 # See after-owners.sql.
-  "${target[@]}" <<<'SET client_min_messages = error; ANALYZE' &
-  await_target || say "ANALYZE failed; autovacuum will collect the statistics"
 }

@@ -89,7 +89,6 @@ source_sql() {
 
 # dump ARGUMENT...: prints an archive.
 dump() {
-  $keeps_roles || set -- --no-privileges "$@"
   at_source pg_dump --format=custom --compress=none --encoding=UTF8 --lock-wait-timeout="$lock_wait" \
     --no-publications --no-subscriptions --no-security-labels "$@"
 }
@@ -103,7 +102,7 @@ source_failed() {
   echo "$log"
   case "$log" in
     *"server version mismatch"*)
-      refuse "pg_dump cannot read this version of PostgreSQL; the source must be 9.2 to $client_version ($(grep -o 'server version: .*' <<<"$log"))"
+      refuse "the source must have PostgreSQL 10 to $client_version ($(grep -o 'server version: .*' <<<"$log"))"
       ;;
     *"permission denied"* | *"row-level security"*) refuse "the source's user must be able to read everything: $reason" ;;
     *"authentication failed"* | *"no password supplied"* | *"no pg_hba.conf entry"* | *FATAL:*"does not exist"* | *"not permitted to log in"* | \

@@ -11,10 +11,7 @@ connect_to() {
 }
 
 # Prints the line of a database's comment by which a later run recognises this import.
-mark() {
-  printf 'Imported by omnisql-import from %s' "$source_address/$source_database"
-  ! $keeps_roles || printf ' with its roles'
-}
+mark() { printf 'Imported by omnisql-import from %s with its roles' "$source_address/$source_database"; }
 
 # target_sql ARGUMENT...: runs the input, and writes its output to the file "result". An error ends the script.
 target_sql() { "${target[@]}" "$@" >"$work/result" 2>"$work/target.log" || target_failed; }

@@ -7,7 +7,7 @@ trial_database=""
 create_trial_database() {
   trial_database=omnisql_import_trial_$(cksum <<<"$target_database" | cut -d ' ' -f 1)
   connect_to "$first_database"
-  target_sql --set=database="$trial_database" < <(echo 'DROP DATABASE IF EXISTS :"database";' && sql create-database)
+  target_sql --set=database="$trial_database" --set=collation="$new_collation" < <(echo 'DROP DATABASE IF EXISTS :"database";' && sql create-database)
 }
 
 drop_trial_database() {
@@ -23,12 +23,10 @@ drop_trial_database() {
 trial_script() {
   sql begin inspect || return
   printf '%s\n' '\set AUTOCOMMIT off'
-  if $keeps_roles; then
-    printf '%s\n' '\set in_database false' && sql load roles settings unload && printf '%s\n' '\set in_database true' && sql load before-owners || return
-  fi
+  printf '%s\n' '\set in_database false' && sql load roles settings unload && printf '%s\n' '\set in_database true' && sql load before-owners || return
   sql mark && printf '%s\n' '\set ON_ERROR_STOP off' '\set ON_ERROR_ROLLBACK on' && restore </dev/null &&
     printf '%s\n' '-- End of the objects' '\set ON_ERROR_STOP on' '\set ON_ERROR_ROLLBACK off' && sql check-views || return
-  ! $keeps_roles || sql settings after-owners || return
+  sql settings after-owners || return
   echo 'ROLLBACK;'
 }
 

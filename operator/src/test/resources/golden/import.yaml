@@ -3,7 +3,7 @@ apiVersion: "batch/v1"
 kind: "Job"
 metadata:
   annotations:
-    omnisql.io/import: "609730e849dd96c3"
+    omnisql.io/import: "095700bcb1ce676d"
   labels:
     app.kubernetes.io/instance: "orders"
     app.kubernetes.io/managed-by: "omnisql-operator"
@@ -37,7 +37,10 @@ spec:
     spec:
       automountServiceAccountToken: false
       containers:
-      - command:
+      - args:
+        - "--roles"
+        - "--require-equal-counts"
+        command:
         - "/usr/local/bin/omnisql-import"
         env:
         - name: "OMNISQL_IMPORT_SOURCE"

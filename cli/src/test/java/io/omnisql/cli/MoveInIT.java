@@ -131,20 +131,19 @@ class MoveInIT {
 
     @Test
     @Order(4)
-    void writeDuringTheImportIsReportedOrRollsItBack() throws Exception {
+    void writeDuringTheImportRollsItBack() throws Exception {
         ok("""
                 at_source sql -c 'ALTER SYSTEM RESET default_transaction_read_only' -c 'SELECT pg_reload_conf()'
                 at_source sql -c 'SET default_transaction_read_only = off' -c 'CREATE DATABASE busy' \
                   -c 'ALTER DATABASE busy SET default_transaction_read_only = off'
                 at_source sql busy -c "SELECT lo_from_bytea(0, 'x')" -c 'CREATE TABLE visit ()'""");
 
-        Result strict = importDuringInsert("--require-equal-counts");
-        assertThat(strict.exitCode()).as("%s", strict).isEqualTo(2);
-        assertThat(strict.out()).contains("public.visit differ: source=1 target=0", "Stop the writes at the source");
+        Result result = importDuringInsert();
+        assertThat(result.exitCode()).as("%s", result).isEqualTo(2);
+        assertThat(result.out()).contains("public.visit differ: source=1 target=0", "Stop the writes at the source");
 
-        Result lenient = importDuringInsert("");
-        assertThat(lenient.exitCode()).as("%s", lenient).isZero();
-        assertThat(lenient.out()).contains("public.visit differ: source=2 target=1");
+        assertThat(ok("omnisql import --source-file uri --database busy --require-equal-counts"))
+                .contains("the row counts are equal: tables=1 rows=2");
     }
 
     @Test
@@ -161,7 +160,7 @@ class MoveInIT {
     }
 
     /** pg_dump takes its snapshot before it reads large objects, which the check leaves out. The insert commits when it waits there. */
-    private static Result importDuringInsert(String option) throws Exception {
+    private static Result importDuringInsert() throws Exception {
         Started writer = start("""
                 at_source sql busy <<'SQL'
                 BEGIN;
@@ -177,7 +176,7 @@ class MoveInIT {
                 COMMIT;
                 SQL""");
         awaitText(writer, writer.out(), "locked");
-        Result result = run("omnisql import --source-file uri --database busy " + option);
+        Result result = run("omnisql import --source-file uri --database busy");
         assertThat(writer.await().exitCode()).as("%s", result).isZero();
         return result;
     }

@@ -16,7 +16,7 @@ class ImportIT {
             apiVersion: omnisql.io/v1alpha1
             kind: OmniSqlCluster
             metadata: {name: orders}
-            spec: {replicas: 1, storage: {size: 2Gi}, bootstrap: {fromImport: {sourceSecretName: source, roles: true, requireEqualCounts: true}}}
+            spec: {replicas: 1, storage: {size: 2Gi}, bootstrap: {fromImport: {sourceSecretName: source}}}
             """;
 
     @RegisterExtension

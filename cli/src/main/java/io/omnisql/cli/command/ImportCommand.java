@@ -38,10 +38,13 @@ final class ImportCommand implements Runnable {
     @Option(names = "--all-databases", description = "The same for all databases except postgres and templates.")
     boolean wantsAll;
 
-    @Option(names = "--roles", description = "Keep roles, passwords, owners, privileges and settings.")
+    @Option(names = "--allow-other-collation", description = "Accept that text sorts in another order.")
+    boolean allowsOtherCollation;
+
+    @Option(names = "--roles", description = "No effect: every import keeps roles, owners and privileges.")
     boolean keepsRoles;
 
-    @Option(names = "--require-equal-counts", description = "Roll a database back if its row counts differ.")
+    @Option(names = "--require-equal-counts", description = "No effect: different row counts are always an error.")
     boolean requiresEqualCounts;
 
     @Option(names = "--check", description = "Only list what would not work.")
@@ -80,16 +83,13 @@ final class ImportCommand implements Runnable {
     }
 
     private List<String> arguments() {
-        List<String> arguments = new ArrayList<>(List.of("--no-superuser"));
+        List<String> arguments = new ArrayList<>();
         databases.forEach(name -> arguments.add("--database=" + name));
         if (wantsAll) {
             arguments.add("--all-databases");
         }
-        if (keepsRoles) {
-            arguments.add("--roles");
-        }
-        if (requiresEqualCounts) {
-            arguments.add("--require-equal-counts");
+        if (allowsOtherCollation) {
+            arguments.add("--allow-other-collation");
         }
         if (onlyChecks) {
             arguments.add("--check");

@@ -57,7 +57,11 @@ class ImportScriptTest {
 
     /** The role postgres must own nothing, because it is the target's superuser. */
     private static void createSource(String database, String objects) throws SQLException {
-        run(source, "postgres", "CREATE DATABASE " + database + " OWNER shop");
+        createSource(database, "", objects);
+    }
+
+    private static void createSource(String database, String options, String objects) throws SQLException {
+        run(source, "postgres", "CREATE DATABASE " + database + " OWNER shop TEMPLATE template0 " + options);
         run(source, database, "SET ROLE admin", TABLE, objects);
     }
 
@@ -99,7 +103,7 @@ class ImportScriptTest {
                 CREATE MATERIALIZED VIEW total AS SELECT count(*) FROM sale;
                 CREATE VIEW report AS TABLE sale""");
 
-        String intoNew = importFrom("refused", 2, "--check", "--roles", "--database=refused");
+        String intoNew = importFrom("refused", 2, "--check", "--database=refused");
         String intoExisting = importFrom("refused", 2, "--check");
         run(source, "postgres", "DROP DATABASE refused", "DROP ROLE dba");
 
@@ -111,8 +115,66 @@ class ImportScriptTest {
                         "data public.total: permission denied for table sale",
                         "view public.report will fail until its owner dba has the privileges",
                         "(errors above: 4)");
-        assertThat(intoExisting).contains("(errors above: 3)").doesNotContain("public.report");
+        assertThat(intoExisting).contains("(errors above: 4)");
         assertThat(atTarget(TestCluster.DATABASE, TRACES)).isEmpty();
+    }
+
+    @Test
+    void importWithoutOptionsKeepsPoliciesPrivilegesAndTheOrderOfText() throws SQLException {
+        createSource("kept", "LOCALE_PROVIDER icu ICU_LOCALE 'en'", """
+                GRANT SELECT ON sale TO app;
+                ALTER TABLE sale ENABLE ROW LEVEL SECURITY;
+                CREATE POLICY large ON sale USING (id > 1);
+                CREATE FUNCTION sales() RETURNS bigint SECURITY DEFINER RETURN (SELECT count(*) FROM sale);
+                REVOKE ALL ON FUNCTION sales FROM PUBLIC""");
+
+        importFrom("kept", 0, "--database=kept");
+
+        try (Connection session = target.connectAsSuperuser("kept")) {
+            TestCluster.execute(session, "SET ROLE app");
+            assertThat(TestCluster.query(session, """
+                    SELECT concat_ws(' ', count(*), has_function_privilege('sales()', 'EXECUTE'), 'a' < 'B') FROM sale""")).containsExactly("0 f t");
+        }
+    }
+
+    @Test
+    void anotherOrderOfTextIsRefusedUnlessItIsAllowed() throws SQLException {
+        createSource("sorted", "LOCALE_PROVIDER icu ICU_LOCALE 'sv'", "SELECT");
+        run(target, "postgres", "CREATE DATABASE sorted OWNER app");
+
+        assertThat(importFrom("sorted", 2, "--database=sorted"))
+                .contains("The source has LOCALE_PROVIDER icu ICU_LOCALE 'sv', and the target the order of the code");
+        assertThat(importFrom("sorted", 0, "--database=sorted", "--allow-other-collation"))
+                .contains("warning: database sorted: text would sort in another order");
+    }
+
+    @Test
+    void restrictionThatCannotBeCopiedIsRefused() throws SQLException {
+        createSource("guarded", """
+                CREATE EXTENSION citext;
+                REVOKE ALL ON FUNCTION pg_sleep, citext_hash FROM PUBLIC;
+                REVOKE ALL ON pg_stat_activity FROM PUBLIC;
+                CREATE ROLE trainee IN ROLE app;
+                CREATE POLICY small ON sale AS RESTRICTIVE TO app USING (id < 10)""");
+
+        String output = importFrom("guarded", 2, "--database=guarded");
+        run(source, "postgres", "DROP ROLE trainee");
+        run(target, "postgres", "CREATE DATABASE guarded OWNER app");
+        run(
+                target,
+                "guarded",
+                "CREATE EXTENSION citext",
+                "REVOKE ALL ON FUNCTION pg_sleep, citext_hash FROM PUBLIC",
+                "REVOKE ALL ON pg_stat_activity FROM PUBLIC");
+
+        assertThat(output)
+                .contains(
+                        "PUBLIC would get EXECUTE on pg_sleep(double precision)",
+                        "PUBLIC would get EXECUTE on public.citext_hash(public.citext)",
+                        "PUBLIC would get SELECT on pg_stat_activity",
+                        "policy small on public.sale would not apply to role \"trainee\"",
+                        "(errors above: 4)");
+        importFrom("guarded", 0, "--database=guarded", "--check");
     }
 
     @Test

@@ -158,11 +158,12 @@ public record BootstrapSpec(
             @Nullable
             List<String> databases,
 
-            @JsonPropertyDescription("Whether to keep the source's roles, passwords, owners, privileges and settings.")
-            @Nullable
+            @JsonPropertyDescription("Whether text may sort in another order than at the source.") @Nullable
+            Boolean allowOtherCollation,
+
+            @JsonPropertyDescription("No effect: every import keeps roles, owners and privileges.") @Nullable
             Boolean roles,
 
-            @JsonPropertyDescription("Whether the import fails if row counts differ, as after writes at the source.")
-            @Nullable
+            @JsonPropertyDescription("No effect: different row counts are always an error.") @Nullable
             Boolean requireEqualCounts) {}
 }

@@ -83,7 +83,6 @@ public final class ImportJob {
                 .build();
     }
 
-    /** A spec without arguments has the same text as in earlier releases, so that a new operator restarts no running import. */
     private static String identity(BootstrapSpec.FromImport wanted) {
         return "FromImport[sourceSecretName=%s, database=%s, clientCertificateSecretName=%s, deadlineSeconds=%s]%s"
                 .formatted(
@@ -101,11 +100,10 @@ public final class ImportJob {
             // Kubernetes would replace $(NAME) by a variable, such as the password.
             arguments.add(name.equals("*") ? "--all-databases" : "--database=" + name.replace("$", "$$"));
         }
-        if (Boolean.TRUE.equals(wanted.roles())) {
-            arguments.add("--roles");
-        }
-        if (Boolean.TRUE.equals(wanted.requireEqualCounts())) {
-            arguments.add("--require-equal-counts");
+        // The spec can name an image of 0.2.0, whose script would drop owners and privileges without these.
+        arguments.addAll(List.of("--roles", "--require-equal-counts"));
+        if (Boolean.TRUE.equals(wanted.allowOtherCollation())) {
+            arguments.add("--allow-other-collation");
         }
         return arguments;
     }

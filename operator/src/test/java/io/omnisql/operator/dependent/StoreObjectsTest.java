@@ -147,7 +147,8 @@ class StoreObjectsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             databases: ["*"], roles: true, requireEqualCounts: true | --all-databases --roles --require-equal-counts
-            databases: [shop, "$(PGPASSWORD)"], roles: false        | --database=shop --database=$$(PGPASSWORD)
+            databases: [shop, "$(PGPASSWORD)"], roles: false        | --database=shop --database=$$(PGPASSWORD) --roles --require-equal-counts
+            allowOtherCollation: true                               | --roles --require-equal-counts --allow-other-collation
             """)
     void optionsOfAnImportAreArgumentsOfItsScript(String fields, String arguments) {
         var desired = desired("bootstrap: {fromImport: {sourceSecretName: source, " + fields + "}}", true);
