@@ -19,7 +19,7 @@ from pathlib import Path
 import gcloud_sdk
 
 ROOT = Path(__file__).resolve().parents[2]
-REAL = "awk base64 basename bash cat chmod cp cut dirname grep gzip mkdir mktemp od rm sed sort tar tee terraform tr".split()
+REAL = "awk base64 basename bash cat chmod cp cut dirname grep gzip mkdir mktemp od openssl rm sed sort tar tee terraform tr".split()
 FAKE = "curl docker gcloud gke-gcloud-auth-plugin kubectl mountpoint resize2fs sleep uname".split()
 
 

@@ -224,8 +224,9 @@ class ProtectedTest(ProjectTest):
         down = "gcp/down.py", "vm", PROJECT, "--yes", "--var", "package_bucket=packages"
         self.on("gcloud compute disks list", output([disk("omnisql-vm-1-data"), disk("omnisql-vm-2-data", zone="us-east4-a")]))
 
-        self.script(*down)
-        self.assertEqual({f"google_compute_{kind}" for kind in ("disk", "address", "subnetwork", "network")}, self.types_in_state("vm"))
+        self.assertIn(f"backups in gs://{PROJECT}-omnisql-vm-backup", self.script(*down))
+        kept = {f"google_compute_{kind}" for kind in ("disk", "address", "subnetwork", "network")} | {"google_storage_bucket"}
+        self.assertEqual(kept, self.types_in_state("vm"))
         self.assertEqual([], self.deleted_disks())
 
         self.script(*down, "--delete-data")

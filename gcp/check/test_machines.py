@@ -11,6 +11,8 @@ ATTRIBUTES = {
     "package": "gs://packages/omnisql-node.tar.gz",
     "secret": "projects/p/secrets/password/versions/latest",
     "peer-secret": "projects/p/secrets/peers",
+    "authority": "projects/p/secrets/authority",
+    "backups": "gs://backups/test",
     "node": "1",
     "cluster": "test",
     "members": "1=10.40.0.2:17000",
@@ -29,7 +31,7 @@ def secret(text):
 
 def package():
     """An archive whose install.sh prints the settings and secrets that it gets."""
-    script = b'#!/bin/sh\ncat "$1"\necho "installed with $(cat "$2") and $(cat "$3")"\n'
+    script = b'#!/bin/sh\ncat "$1"\necho "installed with $(cat "$2") and $(cat "$3")"\necho "authority: ${4:+$(cat "$4")}"\n'
     entry, archive = tarfile.TarInfo("omnisql-node/install.sh"), io.BytesIO()
     entry.size, entry.mode = len(script), 0o755
     with tarfile.open(fileobj=archive, mode="w:gz") as tar:
@@ -48,6 +50,7 @@ class StartupTest(SandboxTest):
         self.on("curl .*alt=media$", package())
         self.on("curl .*/password/versions/latest:access$", secret("password"))
         self.on("curl .*/peers/versions/1:access$", secret("shared"))
+        self.on("curl .*/authority/versions/1:access$", secret("ours"))
 
     def test_it_waits_for_new_grants(self):
         self.on("curl .*alt=media$", http(403), http(403), package())
@@ -60,6 +63,26 @@ class StartupTest(SandboxTest):
         self.on("curl .*/peers/versions/1:access$", http(404), secret("first"))
         self.on("curl .*/peers:addVersion$", http(403), http(200))
         self.assertIn("installed with password and first", self.script("gcp/vm/startup.sh"))
+
+    def test_the_node_gets_tls_and_backups(self):
+        text = self.script("gcp/vm/startup.sh")
+        self.assertIn("authority: ours\n", text)
+        self.assertIn("OMNISQL_BACKUP_LOCATION=gs://backups/test\nOMNISQL_BACKUP_WORKLOAD_IDENTITY=true\n", text)
+        self.assertNotIn("INSECURE", text)
+
+    def test_tls_is_off_only_on_request(self):
+        self.on("curl .*/attributes/omnisql-insecure$", http(200, "true"))
+        text = self.script("gcp/vm/startup.sh")
+        self.assertIn("OMNISQL_INSECURE=true\n", text)
+        self.assertIn("authority: \n", text)
+
+    def test_the_first_machine_creates_the_authority_and_uses_the_first_version(self):
+        self.on("curl .*/authority/versions/1:access$", http(404), secret("first"))
+        self.on("curl .*/authority:addVersion$", http(200))
+        text = self.script("gcp/vm/startup.sh")
+        self.assertIn("authority: first\n", text)
+        self.assertNotIn("PRIVATE KEY", text)
+        self.assertEqual(1, len(self.calls("curl .*:addVersion$")))
 
     def test_it_gives_up_after_ten_minutes(self):
         self.on("curl .*alt=media$", http(403))

@@ -9,7 +9,11 @@ from sandbox import ROOT, SandboxTest
 
 RELEASE = "aec149cebb2445b075f549eed82b15c9fa255842"
 # The provider of terraform/check never replaces a resource. So list a change here only if Google's provider makes it in place.
-CHANGED_IN_PLACE = {("google_storage_bucket", "lifecycle_rule")}
+CHANGED_IN_PLACE = {
+    ("google_compute_instance", "metadata"),
+    ("google_container_cluster", "control_plane_endpoints_config"),
+    ("google_storage_bucket", "lifecycle_rule"),
+}
 
 
 class ReleaseStateTest(SandboxTest):

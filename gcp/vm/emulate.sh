@@ -39,8 +39,8 @@ address() { echo "10.99.0.1$1"; }
 need() {
   local program
   [ "$(id -u)" = 0 ] || fail "root is needed for network namespaces"
-  for program in systemd-nspawn debootstrap ip curl psql python3 nsenter; do
-    command -v "$program" >/dev/null || fail "$program is missing (Debian: systemd-container, debootstrap, iproute2, curl, postgresql-client, python3, util-linux)"
+  for program in systemd-nspawn debootstrap ip curl openssl psql python3 nsenter; do
+    command -v "$program" >/dev/null || fail "$program is missing (Debian: systemd-container, debootstrap, iproute2, curl, openssl, postgresql-client, python3, util-linux)"
   done
 }
 
@@ -83,6 +83,8 @@ write_metadata() { # N FILE: what terraform/modules/vm-cluster would set
 omnisql-package=file:///omnisql/package.tar.gz
 omnisql-secret=file:///omnisql/password
 omnisql-peer-secret=file:///omnisql/peer-secret
+omnisql-authority=file:///omnisql/authority
+omnisql-backups=/var/lib/omnisql/backups
 omnisql-node=$1
 omnisql-location=zone-$1
 omnisql-cluster=emulated
@@ -103,6 +105,7 @@ make_machine() {
   cp "$package" "$top/omnisql/package.tar.gz"
   cp "$state/password" "$top/omnisql/password"
   cp "$state/peer-secret" "$top/omnisql/peer-secret"
+  cat "$state"/ca.{crt,key} >"$top/omnisql/authority"
   cp "$root/gcp/vm/startup.sh" "$top/omnisql/startup.sh"
   # Google's guest agent runs the startup script at every start, by such a unit.
   cat >"$top/etc/systemd/system/startup-script.service" <<'TEXT'
@@ -133,6 +136,7 @@ boot() {
     # shellcheck disable=SC2016 # Expanded by the inner shell.
     SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 sh -c 'echo $$ >"$0/cgroup.procs" && echo $$ >"$1" && shift && exec systemd-nspawn "$@"' \
       "$group" "$state/$n/nspawn.pid" -q -D "$state/$n/root" --machine="$(machine "$n")" --register=no --keep-unit \
+      --bind="$state/backups:/var/lib/omnisql/backups" \
       --network-namespace-path="/run/netns/$(machine "$n")" --boot systemd.unit=multi-user.target || status=$?
     [ "$status" = 133 ] || return 0
   done </dev/null >"$state/$n/console.log" 2>&1
@@ -148,10 +152,10 @@ on() {
   nsenter -t "$pid" -m -u -i -n -p -C -- "$@"
 }
 
-node_status() { ip netns exec "$net" curl -sSf -m 3 "http://$(address "$1"):8080/v1/status"; }
+node_status() { ip netns exec "$net" curl -sSf -m 10 --cacert "$state/ca.crt" "https://$(address "$1"):8080/v1/status"; }
 node_leader() { node_status "$1" | grep -oE '"leader" ?: ?[0-9]+'; }
 sql_answers() { sql "$1" 'SELECT 1'; }
-url() { echo "postgresql://app@$(address "$1"):5432/omnisql"; }
+url() { echo "postgresql://app@$(address "$1"):5432/omnisql?sslmode=verify-full&sslrootcert=$state/ca.crt"; }
 sql() { PGPASSWORD=$(cat "$state/password") ip netns exec "$net" psql -XAtq -v ON_ERROR_STOP=1 "$(url "$1")" -c "$2"; }
 
 await_node() {
@@ -167,6 +171,9 @@ up() {
   mkdir -p "$state"
   (umask 077 && od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$state/password")
   (umask 077 && od -An -N32 -tx1 /dev/urandom | tr -d ' \n' >"$state/peer-secret")
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=omnisql-authority -addext keyUsage=critical,keyCertSign \
+    -keyout "$state/ca.key" -out "$state/ca.crt" 2>/dev/null
+  mkdir -m 0777 "$state/backups" # In place of the bucket.
   make_network
   local n
   for n in "${machines[@]}"; do make_machine "$n"; done
@@ -239,6 +246,12 @@ check() {
 
   echo "== the journal of the machine that was rebooted has both lives"
   [ "$(on 3 journalctl --no-pager -q --list-boots | wc -l)" = 2 ] || fail "the journal did not outlive the reboot"
+  echo "== the ports need TLS, and a backup is taken"
+  ! PGPASSWORD=$(cat "$state/password") ip netns exec "$net" psql -X "host=$(address 1) user=app dbname=omnisql sslmode=disable" -c '' ||
+    fail "SQL works without TLS"
+  ! ip netns exec "$net" curl -sf -m 10 "http://$(address 1):8080/v1/status" || fail "HTTP works without TLS"
+  ! on 1 grep -q OMNISQL_INSECURE /etc/omnisql/node.env || fail "the node may run without TLS"
+  on 1 /opt/omnisql/current/bin/omnisql backup || fail "no backup can be taken"
   echo "== startup.sh again changes nothing"
   before=$(main_pid 2)
   on 2 systemctl start startup-script

@@ -5,6 +5,9 @@
 #   omnisql-secret      projects/P/secrets/S/versions/V of Secret Manager (or file:///PATH): the first role's password
 #   omnisql-peer-secret projects/P/secrets/S of Secret Manager (or file:///PATH): the secret by which the nodes know each other; its first version
 #                       is made by the machine that starts first
+#   omnisql-authority   the same for the key and the certificate of the cluster's certificate authority
+#   omnisql-insecure    true turns TLS off
+#   omnisql-backups     gs://BUCKET/PREFIX (or a folder that all machines share): where the backups go
 #   omnisql-node        this node's number
 #   omnisql-location    label in status and metrics
 #   omnisql-cluster     a name that no other cluster has
@@ -90,23 +93,34 @@ read_secret() {
   sed -n 's/.*"data" *: *"\([^"]*\)".*/\1/p' "$work/answer" | base64 -d >"$2"
 }
 
-# fetch_peer_secret NAME FILE. Several machines may each add a version at the first start: the first one counts, for all.
-fetch_peer_secret() {
-  local status
-  case "$1" in
-    file://*) cp "${1#file://}" "$2" ;;
+new_peer_secret() { od -An -N32 -tx1 /dev/urandom | tr -d ' \n'; }
+
+# Prints a certificate and its key. Clients keep a copy of the certificate, which no node can renew for them.
+new_authority() {
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 36500 -subj /CN=omnisql-authority \
+    -addext keyUsage=critical,keyCertSign -keyout "$work/ca.key"
+  cat "$work/ca.key"
+}
+
+# fetch_shared ATTRIBUTE GENERATOR FILE. Several machines may each add a version at the first start: the first one counts, for all.
+fetch_shared() {
+  local name status
+  name=$(needed "$1")
+  case "$name" in
+    file://*) cp "${name#file://}" "$3" ;;
     projects/*)
-      status=$(google_api '200|404' "$secret_manager/$1/versions/1:access" /dev/null)
+      status=$(google_api '200|404' "$secret_manager/$name/versions/1:access" /dev/null)
       if [ "$status" = 404 ]; then
-        say "the nodes have no common secret yet: one is made"
-        printf '{"payload":{"data":"%s"}}' "$(od -An -N32 -tx1 /dev/urandom | tr -d ' \n' | base64 -w 0)" >"$work/version"
-        google_api 200 "$secret_manager/$1:addVersion" /dev/null -H 'Content-Type: application/json' --data "@$work/version" >/dev/null
+        say "$name is empty, so this machine fills it"
+        "$2" >"$work/generated"
+        printf '{"payload":{"data":"%s"}}' "$(base64 -w 0 <"$work/generated")" >"$work/version"
+        google_api 200 "$secret_manager/$name:addVersion" /dev/null -H 'Content-Type: application/json' --data "@$work/version" >/dev/null
       fi
-      read_secret "$1/versions/1" "$2"
+      read_secret "$name/versions/1" "$3"
       ;;
-    *) fail "omnisql-peer-secret is neither projects/… nor file://" ;;
+    *) fail "$1 is neither projects/… nor file://" ;;
   esac
-  [ -s "$2" ] || fail "the nodes' common secret is empty"
+  [ -s "$3" ] || fail "the secret of $1 is empty"
 }
 
 # fetch_password NAME FILE
@@ -134,11 +148,12 @@ mount_data_disk() {
 }
 
 write_settings() {
-  local node members member address leader quorums
+  local node members member address leader quorums backups
   node=$(needed omnisql-node)
   members=$(needed omnisql-members)
   leader=$(attribute omnisql-initial-leader)
   quorums=$(attribute omnisql-quorums)
+  backups=$(needed omnisql-backups)
   address=$(sed -n "s/.*\(^\|,\)$node=\([^,:]*\):.*/\2/p" <<<"$members")
   [ -n "$address" ] || fail "omnisql-members does not name node $node: $members"
   {
@@ -149,8 +164,7 @@ write_settings() {
     for member in ${members//,/ }; do
       echo "OMNISQL_CLUSTER_MEMBERS_${member%%=*}=${member#*=}"
     done
-    # The clients' ports and the peers' are open to this network only; the firewall says to whom.
-    echo "OMNISQL_INSECURE=true"
+    [ "$insecure" != true ] || echo "OMNISQL_INSECURE=true"
     echo "OMNISQL_SQL_HOST=$address"
     echo "OMNISQL_SQL_PORT=5432"
     echo "OMNISQL_HTTP_HOST=$address"
@@ -161,6 +175,8 @@ write_settings() {
     echo "OMNISQL_POSTGRES_MODE=embedded"
     echo "OMNISQL_POSTGRES_PROGRAMS_FOLDER=/usr/lib/postgresql/17/bin"
     echo "OMNISQL_BOOTSTRAP_PASSWORD_FILE=/etc/omnisql/password"
+    echo "OMNISQL_BACKUP_LOCATION=$backups"
+    [[ $backups != gs://* ]] || echo "OMNISQL_BACKUP_WORKLOAD_IDENTITY=true"
     [ -z "$leader" ] || echo "OMNISQL_CLUSTER_INITIAL_LEADER=$leader"
     [ -z "$quorums" ] || echo "OMNISQL_CLUSTER_PREPARE_QUORUM=${quorums%,*}"
     [ -z "$quorums" ] || echo "OMNISQL_CLUSTER_ACCEPT_QUORUM=${quorums#*,}"
@@ -175,8 +191,14 @@ if [ "$(attribute omnisql-data-disk)" != none ]; then
 fi
 fetch_package "$(needed omnisql-package)" "$work/package.tar.gz"
 fetch_password "$(needed omnisql-secret)" "$work/password"
-fetch_peer_secret "$(needed omnisql-peer-secret)" "$work/peer-secret"
+fetch_shared omnisql-peer-secret new_peer_secret "$work/peer-secret"
+secrets=("$work/password" "$work/peer-secret")
+insecure=$(attribute omnisql-insecure)
+if [ "$insecure" != true ]; then
+  fetch_shared omnisql-authority new_authority "$work/authority"
+  secrets+=("$work/authority")
+fi
 write_settings "$work/node.env"
 tar -C "$work" -xzf "$work/package.tar.gz"
-"$work/omnisql-node/install.sh" "$work/node.env" "$work/password" "$work/peer-secret"
+"$work/omnisql-node/install.sh" "$work/node.env" "${secrets[@]}"
 say "done"

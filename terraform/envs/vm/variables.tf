@@ -42,6 +42,18 @@ variable "password_secret" {
   default     = "omnisql-app-password"
 }
 
+variable "backup_location" {
+  description = "Region or multi-region of the backups; null: EU, US or ASIA if machine 1 is there, and otherwise its region."
+  type        = string
+  default     = null
+}
+
+variable "insecure" {
+  description = "Turns TLS off, for clients and between the nodes."
+  type        = bool
+  default     = false
+}
+
 variable "sql_client_ranges" {
   description = "Who may come to the SQL port, besides the nodes: IPv4 ranges."
   type        = list(string)
@@ -64,7 +76,7 @@ variable "quorums" {
 }
 
 variable "deletion_protection" {
-  description = "The machines cannot be deleted until this is false."
+  description = "Terraform deletes neither the machines nor a bucket that has backups until this is false."
   type        = bool
   default     = true
 }

@@ -62,21 +62,25 @@ resource "google_storage_bucket" "this" {
 # ---- who may write: pods of the named Kubernetes service accounts, without any key
 
 resource "google_service_account" "backup" {
+  count = var.workload_pool == null ? 0 : 1
+
   project      = var.project_id
   account_id   = var.account_id
   display_name = "Writes and reads backups in ${var.name}"
 }
 
 resource "google_storage_bucket_iam_member" "backup" {
+  count = length(google_service_account.backup)
+
   bucket = google_storage_bucket.this.name
   role   = "roles/storage.objectUser"
-  member = google_service_account.backup.member
+  member = google_service_account.backup[0].member
 }
 
 resource "google_service_account_iam_member" "workload_identity" {
-  for_each = var.kubernetes_service_accounts
+  for_each = var.workload_pool == null ? [] : var.kubernetes_service_accounts
 
-  service_account_id = google_service_account.backup.name
+  service_account_id = google_service_account.backup[0].name
   role               = "roles/iam.workloadIdentityUser"
   member             = "serviceAccount:${var.workload_pool}[${each.value}]"
 }

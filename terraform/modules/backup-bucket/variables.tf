@@ -36,10 +36,10 @@ variable "account_id" {
 }
 
 variable "workload_pool" {
-  description = "Pool of the cluster's identities (PROJECT.svc.id.goog)."
+  description = "Pool of the cluster's identities (PROJECT.svc.id.goog); null: no account is created, and the caller grants access."
   type        = string
   validation {
-    condition     = endswith(var.workload_pool, ".svc.id.goog")
+    condition     = var.workload_pool == null ? true : endswith(var.workload_pool, ".svc.id.goog")
     error_message = "A pool of GKE ends in .svc.id.goog."
   }
 }

@@ -130,7 +130,7 @@ resource "google_compute_firewall" "iap" {
   }
 }
 
-# ---- identity: logs, metrics, the package and the password, nothing else
+# ---- identity: logs, metrics, the package, the backups and the secrets, nothing else
 
 resource "google_service_account" "node" {
   project      = var.project_id
@@ -149,6 +149,12 @@ resource "google_project_iam_member" "node" {
 resource "google_storage_bucket_iam_member" "package" {
   bucket = var.package_bucket
   role   = "roles/storage.objectViewer"
+  member = google_service_account.node.member
+}
+
+resource "google_storage_bucket_iam_member" "backups" {
+  bucket = var.backup_bucket
+  role   = "roles/storage.objectUser"
   member = google_service_account.node.member
 }
 
@@ -180,6 +186,30 @@ resource "google_secret_manager_secret_iam_member" "peers" {
 
   project   = var.project_id
   secret_id = google_secret_manager_secret.peers.secret_id
+  role      = each.value
+  member    = google_service_account.node.member
+}
+
+# The certificate authority, with which each machine issues its own certificate. It is written in the same way.
+resource "google_secret_manager_secret" "authority" {
+  project   = var.project_id
+  secret_id = "${var.name}-authority"
+  labels    = var.labels
+
+  replication {
+    auto {}
+  }
+
+  lifecycle {
+    ignore_changes = [secret_type]
+  }
+}
+
+resource "google_secret_manager_secret_iam_member" "authority" {
+  for_each = toset(["roles/secretmanager.secretAccessor", "roles/secretmanager.secretVersionAdder"])
+
+  project   = var.project_id
+  secret_id = google_secret_manager_secret.authority.secret_id
   role      = each.value
   member    = google_service_account.node.member
 }
@@ -261,6 +291,9 @@ resource "google_compute_instance" "node" {
     omnisql-package        = "gs://${var.package_bucket}/${var.package_object}"
     omnisql-secret         = "projects/${var.project_id}/secrets/${var.password_secret}/versions/latest"
     omnisql-peer-secret    = "projects/${var.project_id}/secrets/${google_secret_manager_secret.peers.secret_id}"
+    omnisql-authority      = "projects/${var.project_id}/secrets/${google_secret_manager_secret.authority.secret_id}"
+    omnisql-insecure       = tostring(var.insecure)
+    omnisql-backups        = "gs://${var.backup_bucket}/${var.name}"
     omnisql-node           = each.key
     omnisql-location       = each.value.zone
     omnisql-cluster        = "${var.project_id}-${var.name}"
@@ -282,6 +315,8 @@ resource "google_compute_instance" "node" {
   depends_on = [
     google_compute_router_nat.region,
     google_storage_bucket_iam_member.package,
+    google_storage_bucket_iam_member.backups,
+    google_secret_manager_secret_iam_member.authority,
     google_secret_manager_secret_iam_member.password,
     google_secret_manager_secret_iam_member.peers,
   ]

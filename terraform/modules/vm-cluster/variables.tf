@@ -71,13 +71,24 @@ variable "password_secret" {
   type        = string
 }
 
+variable "backup_bucket" {
+  description = "Bucket for the backups, which go into its folder NAME."
+  type        = string
+}
+
+variable "insecure" {
+  description = "Turns TLS off, for clients and between the nodes."
+  type        = bool
+  default     = false
+}
+
 variable "sql_client_ranges" {
   description = "Who may come to the SQL port, besides the nodes: IPv4 ranges."
   type        = list(string)
   default     = []
   validation {
     condition     = alltrue([for cidr in var.sql_client_ranges : can(cidrhost(cidr, 0)) && cidr != "0.0.0.0/0"])
-    error_message = "Each is an IPv4 range, and none is the whole Internet: connections are not encrypted yet."
+    error_message = "Each is an IPv4 range, and none is the whole Internet."
   }
 }
 

@@ -17,8 +17,20 @@ variables {
 run "the_outputs_tell_how_to_reach_each_machine" {
   command = plan
   assert {
-    condition     = length(regexall("gcloud compute ssh omnisql-vm-[123] --zone=europe-west4-[abc]", output.next)) == 3
+    condition     = length(regexall("gcloud compute ssh omnisql-vm-[123] --zone=europe-west4-[abc] .*journalctl", output.next)) == 3
     error_message = "One command for each machine."
+  }
+}
+
+run "there_are_backups_and_a_certificate_for_clients" {
+  command = plan
+  assert {
+    condition     = output.backups == "gs://omnisql-test-omnisql-vm-backup/omnisql-vm" && module.backup_bucket.service_account == null
+    error_message = "The machines write to a bucket of their own, with their own account."
+  }
+  assert {
+    condition     = strcontains(output.next, ">ca.crt")
+    error_message = "A command fetches the certificate of the authority."
   }
 }
 

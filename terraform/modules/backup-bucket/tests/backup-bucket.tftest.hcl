@@ -37,7 +37,7 @@ run "only_the_named_kubernetes_account_writes" {
     error_message = "One Kubernetes service account, by Workload Identity."
   }
   assert {
-    condition     = google_storage_bucket_iam_member.backup.role == "roles/storage.objectUser"
+    condition     = google_storage_bucket_iam_member.backup[0].role == "roles/storage.objectUser"
     error_message = "Objects, not the bucket."
   }
 }

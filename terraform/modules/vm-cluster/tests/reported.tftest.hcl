@@ -7,6 +7,7 @@ variables {
   name            = "omnisql-vm"
   zones           = ["europe-west4-a", "europe-west4-b", "europe-west4-c"]
   package_bucket  = "omnisql-test-packages"
+  backup_bucket   = "omnisql-test-backups"
   password_secret = "omnisql-app-password"
 }
 

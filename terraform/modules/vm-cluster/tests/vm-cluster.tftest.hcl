@@ -21,6 +21,7 @@ variables {
   name            = "omnisql-vm"
   zones           = ["europe-west4-a", "europe-west4-b", "europe-west4-c"]
   package_bucket  = "omnisql-test-packages"
+  backup_bucket   = "omnisql-test-backups"
   password_secret = "omnisql-app-password"
 }
 
@@ -65,6 +66,26 @@ run "the_machines_share_a_secret_that_they_write_themselves" {
   assert {
     condition     = keys(google_secret_manager_secret_iam_member.peers) == ["roles/secretmanager.secretAccessor", "roles/secretmanager.secretVersionAdder"]
     error_message = "The machines read and write it, and nothing more."
+  }
+}
+
+run "the_machines_have_tls_and_backups" {
+  command = plan
+  assert {
+    condition     = google_compute_instance.node["2"].metadata["omnisql-insecure"] == "false"
+    error_message = "TLS is on by default."
+  }
+  assert {
+    condition     = google_compute_instance.node["2"].metadata["omnisql-authority"] == "projects/omnisql-test/secrets/omnisql-vm-authority"
+    error_message = "Every machine knows where the certificate authority is."
+  }
+  assert {
+    condition     = google_compute_instance.node["2"].metadata["omnisql-backups"] == "gs://omnisql-test-backups/omnisql-vm"
+    error_message = "Every machine knows where the backups go."
+  }
+  assert {
+    condition     = google_storage_bucket_iam_member.backups.bucket == "omnisql-test-backups" && google_storage_bucket_iam_member.backups.role == "roles/storage.objectUser"
+    error_message = "The machines list, read, create and delete backups."
   }
 }
 

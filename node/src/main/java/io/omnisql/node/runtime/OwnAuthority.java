@@ -11,6 +11,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,19 +48,24 @@ public class OwnAuthority {
                 .stream()
                 .map(String::strip)
                 .toList();
-        var secrets = new ClusterSecrets(
-                folder,
-                required("omnisql.peer.secret-file", config.peer().secretFile()),
-                required("omnisql.admin.token-file", config.admin().tokenFile()),
-                required("omnisql.bootstrap.password-file", config.bootstrap().passwordFile()),
-                sharedSettings());
         try {
             renew(folder, hosts);
         } catch (IOException e) {
             throw new IllegalArgumentException("omnisql.authority.folder: " + e, e);
         }
         periodic.start("certificate-renewal", CHECK_INTERVAL, () -> renew(folder, hosts));
-        joinApi.open(secrets, hosts.getFirst() + ":" + config.admin().port());
+        // A machine that joins gets the token of all members. Without that setting each node has its own.
+        config.admin().tokenFile().ifPresent(tokenFile -> admitMachines(folder, tokenFile, hosts.getFirst()));
+    }
+
+    private void admitMachines(CertificateFolder folder, Path tokenFile, String host) {
+        var secrets = new ClusterSecrets(
+                folder,
+                required("omnisql.peer.secret-file", config.peer().secretFile()),
+                tokenFile,
+                required("omnisql.bootstrap.password-file", config.bootstrap().passwordFile()),
+                sharedSettings());
+        joinApi.open(secrets, host + ":" + config.admin().port());
     }
 
     void stop(@Observes ShutdownEvent event) {
