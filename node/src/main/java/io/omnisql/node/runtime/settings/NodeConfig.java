@@ -193,7 +193,7 @@ public interface NodeConfig {
 
     /** The cluster's own certificate authority. */
     interface Authority {
-        /** Folder with the authority and this node's certificate. If present, the node renews that certificate and issues join tokens. */
+        /** Folder with the authority and this node's certificate. If present, the node renews that certificate, and with a token file issues join tokens. */
         Optional<Path> folder();
 
         /** DNS names and IP addresses for the certificate. Machines that join connect to the first one. */
