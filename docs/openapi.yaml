@@ -903,6 +903,10 @@ components:
         pinReason: {type: [string, "null"]}
         pinObject: {type: [string, "null"]}
         sharesBackend: {type: boolean, description: "Whether it has no backend, or its role and database let it give one up."}
+        id: {type: [string, "null"], description: For pg_omnisql.cancel_session and pg_omnisql.terminate_session.}
+        loginPid: {type: [integer, "null"], format: int32, description: The process id that the client has got at its login.}
+        loginNode: {type: [integer, "null"], format: int64, description: The node at whose PostgreSQL it still has the backend of that id.}
+        lastNode: {type: [integer, "null"], format: int64, description: The node at whose PostgreSQL its latest request runs or has run.}
     SessionGap:
       type: object
       properties:

@@ -35,6 +35,10 @@ public record SessionList(List<Session> sessions, List<Gap> gaps) {
      * @param pinReason null unless it is pinned
      * @param pinObject the function or relation whose code has pinned it, if any
      * @param sharesBackend whether it has no backend, or its role and database let it give one up
+     * @param id the role's id, a hyphen and a random number; null at a node of release 0.2.0
+     * @param loginPid the process id that its client has got at the login
+     * @param loginNode the node at whose PostgreSQL it still has the backend of that id, if any
+     * @param lastNode the node at whose PostgreSQL its latest request runs or has run, if that is known
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Session(
@@ -53,7 +57,11 @@ public record SessionList(List<Session> sessions, List<Gap> gaps) {
             @Nullable Integer standbyPid,
             @Nullable String pinReason,
             @Nullable String pinObject,
-            boolean sharesBackend) {
+            boolean sharesBackend,
+            @Nullable String id,
+            @Nullable Integer loginPid,
+            @Nullable Long loginNode,
+            @Nullable Long lastNode) {
 
         private Session hidden() {
             return new Session(
@@ -72,7 +80,11 @@ public record SessionList(List<Session> sessions, List<Gap> gaps) {
                     standbyPid,
                     pinReason,
                     null,
-                    sharesBackend);
+                    sharesBackend,
+                    id,
+                    loginPid,
+                    loginNode,
+                    lastNode);
         }
     }
 

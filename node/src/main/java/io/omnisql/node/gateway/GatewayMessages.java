@@ -32,7 +32,7 @@ final class GatewayMessages {
         SEARCH(2),
         /** A client's cancel key. A member passes it to its other gateways, and answers when they have handled it. */
         CANCEL(3),
-        /** Member to gateway: asks for its {@link Sessions}. */
+        /** A query for sessions. A gateway answers with its {@link Sessions}, and a member with the list of all nodes. */
         SESSIONS(4),
         /** Gateway to member: an {@link Await}. The answer is a {@link Shown}. */
         AWAIT(5);

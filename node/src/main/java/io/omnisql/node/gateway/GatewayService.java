@@ -2,6 +2,8 @@ package io.omnisql.node.gateway;
 
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.Member;
+import io.omnisql.admin.SessionList;
+import io.omnisql.admin.SessionQuery;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.cluster.membership.Json;
@@ -30,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
@@ -50,6 +53,8 @@ public final class GatewayService {
     private final BooleanSupplier isDraining;
     private final GatewayReads reads;
     private final Map<GatewayLink, Optional<Load>> gateways = new ConcurrentHashMap<>();
+    private volatile Function<SessionQuery, CompletionStage<SessionList>> allSessions =
+            _ -> CompletableFuture.failedStage(new IOException("this node is starting"));
 
     /**
      * @param loop makes the reports, so that they keep their order. It must not be one of the protocol
@@ -102,11 +107,16 @@ public final class GatewayService {
         return linksByName().keySet();
     }
 
+    /** Sets what answers the queries of gateways for the sessions of all nodes. */
+    public void findSessionsWith(Function<SessionQuery, CompletionStage<SessionList>> cluster) {
+        allSessions = cluster;
+    }
+
     /** Asks each connected gateway for its sessions. The keys are the {@link #names}, and the answers are JSON. */
-    public Map<String, CompletionStage<byte[]>> sessions(Duration timeout) {
+    public Map<String, CompletionStage<byte[]>> sessions(SessionQuery query, Duration timeout) {
         return linksByName().entrySet().stream()
                 .collect(Collectors.toMap(
-                        Map.Entry::getKey, link -> Kind.SESSIONS.send(link.getValue(), Map.of(), timeout)));
+                        Map.Entry::getKey, link -> Kind.SESSIONS.send(link.getValue(), query, timeout)));
     }
 
     private Map<String, GatewayLink> linksByName() {
@@ -133,7 +143,9 @@ public final class GatewayService {
                 reads.await(Json.read(request, Await.class))
                         .thenApplyAsync(Json::write, task -> loop.runOnContext(_ -> task.run()));
             case CANCEL -> cancel(from, Json.read(request, CancelKey.class));
-            case REPORT, SESSIONS -> throw new IOException("only a gateway takes this call: " + kind);
+            case SESSIONS ->
+                allSessions.apply(Json.read(request, SessionQuery.class)).thenApply(Json::write);
+            case REPORT -> throw new IOException("only a gateway takes this call: " + kind);
         };
     }
 

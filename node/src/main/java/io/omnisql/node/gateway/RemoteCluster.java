@@ -1,6 +1,7 @@
 package io.omnisql.node.gateway;
 
 import io.omnisql.admin.SessionList;
+import io.omnisql.admin.SessionQuery;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.transport.GatewayDialler;
@@ -96,8 +97,8 @@ public final class RemoteCluster implements Replication, AutoCloseable {
         /** The name of the gateway in lists of sessions. */
         String node();
 
-        /** Their sessions. */
-        CompletionStage<List<SessionList.Session>> list();
+        /** Their sessions that the query concerns. */
+        CompletionStage<List<SessionList.Session>> list(SessionQuery query);
 
         /** Their number. */
         int count();
@@ -358,9 +359,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
 
     @Override
     public CompletionStage<?> cancelElsewhere(CancelKey key) {
-        Term term = term();
-        GatewayDialler.Line line = term == null ? null : lineTo(term.node());
-        Optional<GatewayLink> member = line == null ? connected().stream().findAny() : Optional.of(line.link());
+        Optional<GatewayLink> member = preferredMember();
         if (member.isEmpty() || !cancels.tryAcquire()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -370,6 +369,27 @@ public final class RemoteCluster implements Replication, AutoCloseable {
                 .toCompletableFuture()
                 .copy()
                 .orTimeout(CANCEL_MAX.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private Optional<GatewayLink> preferredMember() {
+        Term term = term();
+        GatewayDialler.Line line = term == null ? null : lineTo(term.node());
+        return line == null ? connected().stream().findAny() : Optional.of(line.link());
+    }
+
+    /** Asks the nodes for sessions, through a member. If none takes the query, it reaches only this gateway's own sessions. */
+    public CompletionStage<SessionList> askForSessions(SessionQuery query) {
+        return preferredMember()
+                .map(member -> Kind.SESSIONS.send(member, query, CANCEL_MAX))
+                .orElseGet(() -> CompletableFuture.failedStage(new IOException("No member is connected")))
+                .thenApply(answer -> {
+                    try {
+                        return Json.read(answer, SessionList.class);
+                    } catch (IOException malformed) {
+                        throw new UncheckedIOException(malformed);
+                    }
+                })
+                .exceptionallyCompose(_ -> clients().list(query).thenApply(own -> new SessionList(own, List.of())));
     }
 
     @Override
@@ -428,7 +448,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
                     clients().cancel(Json.read(request, CancelKey.class)).thenApply(_ -> GatewayMessages.NOTHING);
                 case SESSIONS ->
                     clients()
-                            .list()
+                            .list(Json.read(request, SessionQuery.class))
                             .thenApplyAsync(
                                     sessions -> Json.write(new GatewayMessages.Sessions(sessions, List.of())),
                                     Thread::startVirtualThread);

@@ -1,6 +1,7 @@
 package io.omnisql.node.runtime;
 
 import io.omnisql.admin.SessionList;
+import io.omnisql.admin.SessionQuery;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.api.admin.GatewayFacts;
 import io.omnisql.node.api.http.SqlService;
@@ -56,6 +57,7 @@ public final class Gateway implements AutoCloseable {
         String host = Files.readString(HOST_NAME).strip();
         cluster.start(new SqlClients(
                 server, "gateway " + host + ":" + parts.config().sql().port()));
+        server.findSessionsWith(cluster::askForSessions);
         ports.listen(server, loops);
         parts.sqlApi().serve(http);
         parts.view().openGateway(new GatewayFacts(cluster, server));
@@ -65,8 +67,8 @@ public final class Gateway implements AutoCloseable {
 
     private record SqlClients(PgServer server, String node) implements RemoteCluster.Clients {
         @Override
-        public CompletionStage<List<SessionList.Session>> list() {
-            return server.listSessions(node);
+        public CompletionStage<List<SessionList.Session>> list(SessionQuery query) {
+            return server.listSessions(node, query);
         }
 
         @Override

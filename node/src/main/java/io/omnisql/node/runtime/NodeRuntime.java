@@ -321,7 +321,7 @@ final class NodeRuntime implements AutoCloseable {
         prewarmer.start(closing(new Periodic()), settings.prewarmRateKib());
         var sessions =
                 new ClusterSessions(replicator, built.sqlServer, transport, gateways, built.configuration::others);
-        built.sqlServer.countSessionsWith(sessions::collect);
+        sessions.serveClients();
         new SessionsFile(sessions, built.postgres.files()).start(closing(new Periodic()));
         PeerCalls.Handler calls = prewarmer.answering(LimitCalls.answering(
                 built.postgres.limits(),

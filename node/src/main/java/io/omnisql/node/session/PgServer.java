@@ -1,6 +1,7 @@
 package io.omnisql.node.session;
 
 import io.omnisql.admin.SessionList;
+import io.omnisql.admin.SessionQuery;
 import io.omnisql.base.hba.HbaRules;
 import io.omnisql.base.hba.RoleRules;
 import io.omnisql.node.replication.ClientSessions;
@@ -47,6 +48,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -253,7 +255,17 @@ public final class PgServer implements ClientSessions {
 
     /** The sessions of this node's clients, with this name for the node. */
     public CompletionStage<List<SessionList.Session>> listSessions(String node) {
-        return SessionListing.of(registry, node);
+        return listSessions(node, SessionQuery.ALL);
+    }
+
+    /** The same for those that the query concerns, which get its signal. */
+    public CompletionStage<List<SessionList.Session>> listSessions(String node, SessionQuery query) {
+        return SessionListing.of(registry, node, query);
+    }
+
+    /** Lets the process id of a login reach its session at any node. The answers must come within a few seconds. */
+    public void findSessionsWith(Function<SessionQuery, CompletionStage<SessionList>> cluster) {
+        registry.reachClusterWith(cluster);
     }
 
     /**

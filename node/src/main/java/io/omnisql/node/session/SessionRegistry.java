@@ -1,5 +1,7 @@
 package io.omnisql.node.session;
 
+import io.omnisql.admin.SessionList;
+import io.omnisql.admin.SessionQuery;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.Future;
@@ -9,12 +11,16 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +39,7 @@ final class SessionRegistry {
     private final int node;
     private final SecureRandom random = new SecureRandom();
     private final Map<Session, @Nullable CancelKey> keys = new HashMap<>();
+    private final Map<Session, Name> names = new HashMap<>();
     private final Set<Session> inReserve = new HashSet<>();
     private final Map<CancelKey, Session> byKey = new HashMap<>();
     /** Wrong keys in the current second, by the hash of their process id. */
@@ -40,9 +47,18 @@ final class SessionRegistry {
 
     private long guessesSecond;
     private int clients;
+    private volatile Function<SessionQuery, CompletionStage<SessionList>> cluster =
+            query -> SessionListing.of(this, "", query).thenApply(own -> new SessionList(own, List.of()));
     private volatile boolean refusesLogins;
     private volatile boolean isDraining;
     private volatile boolean isStopping;
+
+    /**
+     * How others refer to an open session.
+     *
+     * @param loginPid null for a client within this process
+     */
+    record Name(String id, @Nullable Integer loginPid) {}
 
     /** @param clientsMax the limit for clients of the SQL port */
     SessionRegistry(NodeId self, int clientsMax) {
@@ -73,6 +89,7 @@ final class SessionRegistry {
         if (keys.containsKey(session)) {
             byKey.remove(keys.remove(session));
             inReserve.remove(session);
+            names.remove(session);
             clients -= session.isLocal() ? 0 : 1;
             notifyAll();
         }
@@ -97,7 +114,26 @@ final class SessionRegistry {
             key = new CancelKey(processId, node << RANDOM_BITS | random.nextInt(1 << RANDOM_BITS));
         } while (byKey.putIfAbsent(key, session) != null);
         keys.put(session, key);
+        String id = session.targets().roleId() + "-" + HexFormat.of().toHexDigits(random.nextLong());
+        names.put(session, new Name(id, session.isLocal() ? null : processId));
         return key;
+    }
+
+    /** Sets the way to the sessions of all nodes. Until then a query reaches only these. */
+    void reachClusterWith(Function<SessionQuery, CompletionStage<SessionList>> all) {
+        cluster = all;
+    }
+
+    /** Asks all nodes. Completes within a few seconds. */
+    CompletionStage<SessionList> askCluster(SessionQuery query) {
+        return cluster.apply(query);
+    }
+
+    /** The open sessions that the query concerns. */
+    synchronized Map<Session, Name> find(SessionQuery query) {
+        return names.entrySet().stream()
+                .filter(named -> query.matches(named.getValue().id, named.getValue().loginPid))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /** Cancels the request of the session with this key, and tells whether there is one. The future completes on the session's event loop. */

@@ -205,6 +205,19 @@ class GatewayIT {
     }
 
     @Test
+    void rowOfAnotherGatewayIsEnded() throws IOException {
+        try (WireClient client = WireClient.open(CLUSTER, gateway, "application_name=ended");
+                WireClient admin = WireClient.open(CLUSTER, other)) {
+            assertThat(
+                            admin.value(
+                                    "SELECT pg_omnisql.terminate_session(id) FROM pg_omnisql.sessions WHERE application_name = 'ended'"))
+                    .isEqualTo("t");
+
+            assertThat(client.answer()).startsWith("E[57P01").endsWith("closed");
+        }
+    }
+
+    @Test
     void viewHasTheSessionsOfAllGateways() throws IOException {
         try (WireClient client = WireClient.open(CLUSTER, gateway, "application_name=watched");
                 WireClient viewer = WireClient.open(CLUSTER, other)) {

@@ -1,10 +1,13 @@
 package io.omnisql.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.omnisql.admin.SessionList;
 import io.omnisql.node.cluster.membership.Json;
+import io.omnisql.postgres.server.Names;
 import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -74,13 +77,41 @@ class SessionsIT {
 
             assertThat(viewer.value(columns)).isEqualTo("null|null|null|null|dynamic_sql");
             assertThat(viewer.query("TABLE pg_omnisql.sessions_key")).contains("E[42501");
-            assertThat(viewer.query("SELECT pg_omnisql.read_sessions(gen_random_uuid(), session_user)"))
+            assertThat(viewer.query("SELECT pg_omnisql.list_sessions(gen_random_uuid(), session_user)"))
                     .contains("E[42501");
             assertThat(viewer.value(SessionList.VISIBLE_ROLES)).doesNotContain(",");
 
             CLUSTER.leader().executeInPostgres("GRANT pg_read_all_stats TO " + other);
 
             assertThat(viewer.value(columns)).startsWith("127.0.0.1|idle|SELECT dynamic()");
+        }
+    }
+
+    @Test
+    void rowOfAnotherNodeIsCancelledAndEndedWithThePrivilegesOfItsRole() throws IOException {
+        String stranger = CLUSTER.role() + "_stranger";
+        try (WireClient client = WireClient.open(
+                        CLUSTER, CLUSTER.follower(), "application_name=watched", "omnisql.read_level=local");
+                WireClient admin = WireClient.open(CLUSTER, CLUSTER.leader())) {
+            admin.run("CREATE ROLE " + stranger, "GRANT " + stranger + " TO CURRENT_USER", "SET ROLE " + stranger);
+            String id = admin.value(
+                    "SELECT id" + WATCHED + " AND login_pid = " + client.key().processId());
+            String terminate = "SELECT pg_omnisql.terminate_session('" + id + "')";
+            assertThat(admin.query(terminate)).contains("E[42501");
+            assertThat(admin.query("SELECT pg_omnisql.signal_session('" + id + "', true, '" + Names.SUPERUSER + "')"))
+                    .contains("E[42501");
+            admin.run("RESET ROLE");
+
+            client.start("SELECT pg_sleep(50)");
+            await().atMost(TestCluster.TIMEOUT)
+                    .until(() -> admin.value("SELECT state" + WATCHED).equals("active"));
+            assertThat(admin.value("SELECT pg_omnisql.cancel_session(id)" + WATCHED))
+                    .isEqualTo("t");
+            assertThat(client.answer()).contains("E[57014");
+
+            assertThat(admin.value(terminate)).isEqualTo("t");
+            assertThat(client.answer()).startsWith("E[57P01").endsWith("closed");
+            assertThat(admin.value(terminate)).isEqualTo("f");
         }
     }
 

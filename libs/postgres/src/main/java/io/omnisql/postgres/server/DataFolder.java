@@ -21,6 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -343,6 +344,13 @@ public final class DataFolder {
             Folders.deleteIn(data(), TRANSIENT, name::equals);
         }
         return exists;
+    }
+
+    /** Deletes the files with these names in the folder of {@link #writeTransient}, if that exists. */
+    public void deleteTransient(Predicate<String> names) throws IOException {
+        if (Files.isDirectory(data().resolve(TRANSIENT), LinkOption.NOFOLLOW_LINKS)) {
+            Folders.deleteIn(data(), TRANSIENT, names);
+        }
     }
 
     void delete(String name) throws IOException {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.omnisql.admin.SessionList;
 import io.omnisql.admin.SessionList.Gap;
 import io.omnisql.admin.SessionList.Session;
+import io.omnisql.admin.SessionQuery;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
@@ -12,8 +13,10 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.PgServer;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +47,7 @@ public record ClusterSessions(
     private static final Duration MEMBERS_ANSWER_MAX = Duration.ofMillis(1_600);
     private static final Executor THREADS = Thread::startVirtualThread;
 
-    /** The payloads of requests for progress that ask for sessions. A node of release 0.1.0 would close its link after a new kind of request. */
+    /** The first bytes of requests for progress that ask for sessions. Any query but that for all follows. A node of release 0.1.0 would close its link after a new kind of request. */
     private static final byte OWN = 's';
 
     private static final byte ALL = 'S';
@@ -62,39 +65,60 @@ public record ClusterSessions(
         }
     }
 
+    /** Lets this node's clients and gateways reach the sessions of all nodes. */
+    public void serveClients() {
+        server.countSessionsWith(this::collect);
+        server.findSessionsWith(this::ask);
+        gateways.findSessionsWith(this::ask);
+    }
+
     /** Asks the nodes now. Completes within three seconds, and never fails: the result names the nodes that have not answered. */
     public CompletionStage<SessionList> collect() {
+        return ask(SessionQuery.ALL);
+    }
+
+    /** Like {@link #collect}, for the sessions that the query concerns. */
+    public CompletionStage<SessionList> ask(SessionQuery query) {
         return CompletableFuture.supplyAsync(
-                () -> replication.isReadReplica() ? askMember().orElseGet(this::askAll) : askAll(), THREADS);
+                () -> replication.isReadReplica() ? askMember(query).orElseGet(() -> askAll(query)) : askAll(query),
+                THREADS);
     }
 
     /** A handler that answers the requests of peers for sessions, and passes all others on. */
     public PeerCalls.Handler answering(PeerCalls.Handler others) {
-        return (from, kind, payload) -> switch (kind == PeerCalls.Kind.PROGRESS && payload.length == 1
+        return (from, kind, payload) -> switch (kind == PeerCalls.Kind.PROGRESS && payload.length > 0
                 ? payload[0]
                 : 0) {
-            case OWN -> own().thenApplyAsync(Json::write, THREADS);
-            case ALL -> CompletableFuture.supplyAsync(() -> Json.write(askAll()), THREADS);
+            case OWN -> own(queryIn(payload)).thenApplyAsync(Json::write, THREADS);
+            case ALL -> CompletableFuture.supplyAsync(() -> Json.write(askAll(queryIn(payload))), THREADS);
             default -> others.handle(from, kind, payload);
         };
     }
 
+    private static SessionQuery queryIn(byte[] payload) {
+        return payload.length == 1
+                ? SessionQuery.ALL
+                : decode(Arrays.copyOfRange(payload, 1, payload.length), SessionQuery.class)
+                        .orElseThrow();
+    }
+
     /** A read replica has no links to gateways or to other read replicas. */
-    private Optional<SessionList> askMember() {
+    private Optional<SessionList> askMember(SessionQuery query) {
         return transport.connectedPeers().stream()
                 .findFirst()
-                .flatMap(member -> within(MEMBERS_ANSWER_MAX, call(member, ALL, MEMBERS_ANSWER_MAX))
+                .flatMap(member -> within(MEMBERS_ANSWER_MAX, call(member, ALL, query, MEMBERS_ANSWER_MAX))
                         .join())
                 .flatMap(answer -> decode(answer, SessionList.class));
     }
 
-    private SessionList askAll() {
+    private SessionList askAll(SessionQuery query) {
         Map<String, CompletableFuture<Optional<byte[]>>> answers = new TreeMap<>();
-        answers.put(name(replication.self()), within(ANSWER_MAX, own().thenApplyAsync(Json::write, THREADS)));
+        answers.put(name(replication.self()), within(ANSWER_MAX, own(query).thenApplyAsync(Json::write, THREADS)));
         transport
                 .connectedPeers()
-                .forEach(peer -> answers.put(name(peer), within(ANSWER_MAX, call(peer, OWN, ANSWER_MAX))));
-        gateways.sessions(ANSWER_MAX).forEach((gateway, answer) -> answers.put(gateway, within(ANSWER_MAX, answer)));
+                .forEach(peer -> answers.put(name(peer), within(ANSWER_MAX, call(peer, OWN, query, ANSWER_MAX))));
+        gateways.sessions(query, ANSWER_MAX)
+                .forEach((gateway, answer) -> answers.put(gateway, within(ANSWER_MAX, answer)));
 
         List<Session> sessions = new ArrayList<>();
         List<Gap> gaps = new ArrayList<>();
@@ -112,20 +136,26 @@ public record ClusterSessions(
         });
         unasked.removeAll(answers.keySet());
         unasked.forEach(node -> gaps.add(new Gap(node, "node " + name(replication.self()) + " has no link to it")));
+        sessions.removeIf(
+                session -> !query.matches(session.id(), session.loginPid())); // A gateway of release 0.2.0 lists all.
         sessions.sort(Comparator.comparing(Session::node)
                 .thenComparing(session -> Objects.requireNonNullElse(session.connectedMillis(), 0L)));
         return new SessionList(sessions, gaps);
     }
 
-    private CompletionStage<Part> own() {
+    private CompletionStage<Part> own(SessionQuery query) {
         List<String> neighbours = Stream.concat(
                         transport.connectedPeers().stream().map(ClusterSessions::name), gateways.names().stream())
                 .toList();
-        return server.listSessions(name(replication.self())).thenApply(sessions -> new Part(sessions, neighbours));
+        return server.listSessions(name(replication.self()), query)
+                .thenApply(sessions -> new Part(sessions, neighbours));
     }
 
-    private CompletionStage<byte[]> call(NodeId peer, byte request, Duration timeout) {
-        return transport.call(peer, PeerCalls.Kind.PROGRESS, new byte[] {request}, timeout);
+    private CompletionStage<byte[]> call(NodeId peer, byte request, SessionQuery query, Duration timeout) {
+        byte[] json = query.equals(SessionQuery.ALL) ? new byte[0] : Json.write(query);
+        byte[] payload =
+                ByteBuffer.allocate(1 + json.length).put(request).put(json).array();
+        return transport.call(peer, PeerCalls.Kind.PROGRESS, payload, timeout);
     }
 
     private static CompletableFuture<Optional<byte[]>> within(Duration timeout, CompletionStage<byte[]> call) {

@@ -37,9 +37,10 @@ public final class SessionsFile {
         this.files = files;
     }
 
-    /** Answers until {@code periodic} is closed. */
+    /** Answers the view and its functions until {@code periodic} is closed. */
     public void start(Periodic periodic) {
         periodic.start("sessions-view", PERIOD, this::answer);
+        periodic.start("session-signals", PERIOD, new SignalFiles(sessions, files)::answer);
     }
 
     private void answer() throws IOException {

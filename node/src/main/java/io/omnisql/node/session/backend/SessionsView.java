@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
-/** Creates the view {@code pg_omnisql.sessions} in a database when a client first names it there. Thread-safe. */
+/** Creates the view {@code pg_omnisql.sessions} and its functions in a database when a client first names it there. Thread-safe. */
 public final class SessionsView {
     private static final Logger LOG = Logger.getLogger(SessionsView.class);
     private static final int DATABASES_MAX = 2_000;
@@ -21,7 +21,7 @@ public final class SessionsView {
     private static final String INSTALLATION = """
             DO $install$ BEGIN
               IF to_regnamespace('pg_omnisql') IS NULL THEN EXECUTE $keys$%s$keys$; END IF;
-              IF to_regclass('pg_omnisql.sessions') IS NULL THEN EXECUTE $view$%s$view$; END IF;
+              IF to_regprocedure('pg_omnisql.terminate_session(text)') IS NULL THEN EXECUTE $view$%s$view$; END IF;
             END $install$""".formatted(KeyedWrite.STORE, Script.resource("sessions-view.sql"));
 
     /** The values of {@link Origin#database} that are known to have the view. */
