@@ -454,6 +454,7 @@ final class Session implements Link.Listener, Target.Owner {
         }
         state.confirm();
         count(state.pin());
+        borrower.requestEnded(hasFailed, !(transaction instanceof Transaction.None));
         if (hasFailed) {
             activityText.failed();
         }

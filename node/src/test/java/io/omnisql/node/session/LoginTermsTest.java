@@ -99,6 +99,27 @@ class LoginTermsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ALTER USER clerk PASSWORD 'second'",
+                "BEGIN|alter role current_user with encrypted password 'second'|COMMIT",
+                "BEGIN|ALTER ROLE \"clerk\" PASSWORD 'second'|ROLLBACK"
+            })
+    void sessionThatSetsItsOwnPasswordGoesOnUntilAnotherChangesIt(String requests) throws Exception {
+        try (WireClient client = open("first")) {
+            client.run(requests.split("\\|", -1));
+            change();
+            cluster.beginTerm();
+            assertThat(client.value("SELECT 1")).isEqualTo("1");
+
+            change("ALTER ROLE clerk PASSWORD 'third'");
+            cluster.beginTerm();
+
+            assertEnds(client, "28000");
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             default_text_search_config |                                        | ALTER ROLE clerk SET @ = 'german'
             statement_timeout          |                                        | ALTER DATABASE omnisql SET @ = '7min'
