@@ -36,6 +36,7 @@ public final class MinorVersionCheck {
     private final PostgresServer server;
     private volatile LongSupplier catalogVersion = () -> UNKNOWN;
     private volatile Optional<String> objection = Optional.empty();
+    private volatile boolean mayBeOlder = true;
 
     /** What the last complete scan has seen. Guarded by this. */
     private @Nullable Scan scanned;
@@ -91,6 +92,22 @@ public final class MinorVersionCheck {
     /** Throws {@link IOException} if PostgreSQL must not write to its present data. It must accept sessions. */
     public void require() throws IOException {
         boolean _ = scan();
+        throwObjection();
+    }
+
+    /** Like {@link #require}, but passes without an answer: replayed locks can block a standby's sessions until its promotion. */
+    public void requireOfStandby() throws IOException {
+        try {
+            if (mayBeOlder && server.acceptsSessions()) {
+                boolean _ = scan();
+            }
+        } catch (IOException e) {
+            LOG.debugf("The minor version could not be checked: cause=%s", e.getMessage());
+        }
+        throwObjection();
+    }
+
+    private void throwObjection() throws IOException {
         Optional<String> found = objection;
         if (found.isPresent()) {
             throw new IOException(found.get());
@@ -105,7 +122,8 @@ public final class MinorVersionCheck {
             return true;
         }
         boolean isComplete = true;
-        for (String database : scan.run.minor < neededMinor() ? server.queries().databases() : List.<String>of()) {
+        mayBeOlder = scan.run.minor < neededMinor();
+        for (String database : mayBeOlder ? server.queries().databases() : List.<String>of()) {
             try (JdbcSession session = server.queries().open(database, ANSWER_MAX)) {
                 if (!session.list(VERSIONED_TYPE, _ -> true).isEmpty()) {
                     object(scan, database);

@@ -20,6 +20,8 @@ final class BackgroundChecks implements AutoCloseable {
     private static final Duration GRANTS_PERIOD = Duration.ofSeconds(2);
 
     private final Periodic periodic = new Periodic();
+    private final NodeLog log;
+    private final LocalDatabase database;
     private final HealthCheck health;
     private final LogicalReplicationGuards guards;
     private final ClientGuards clientGuards;
@@ -29,6 +31,8 @@ final class BackgroundChecks implements AutoCloseable {
     private final DamageChecks damage;
 
     BackgroundChecks(Replicator.Parts parts, NodeLog log, LocalDatabase database, RoleMachine machine) {
+        this.log = log;
+        this.database = database;
         this.health = new HealthCheck(
                 parts.server(), database, log.progress(), machine::activity, parts.replica()::isOverloaded);
         this.guards = new LogicalReplicationGuards(parts.server(), database);
@@ -51,6 +55,11 @@ final class BackgroundChecks implements AutoCloseable {
     void start(LongSupplier catalogVersion, Idleness idleness) {
         health.start(periodic, catalogVersion);
         collations.start(periodic, catalogVersion);
+        database.minorVersion()
+                .start(
+                        periodic,
+                        () -> database.primary() != null ? database.primary() : database.standby(),
+                        catalogVersion);
         periodic.start("setting-grants", GRANTS_PERIOD, granting);
         limits.start(periodic);
         damage.start(periodic);
@@ -60,7 +69,18 @@ final class BackgroundChecks implements AutoCloseable {
 
     /** The most serious problem that the checks or the last step of the role have found. */
     Optional<String> problem(@Nullable String roleFailure) {
-        return damage.mark().problem().or(() -> health.problem(roleFailure)).or(collations::problem);
+        return damage.mark()
+                .problem()
+                .or(() -> versionProblem(roleFailure))
+                .or(() -> health.problem(roleFailure))
+                .or(collations::problem);
+    }
+
+    /** A node that is too old to write serves as a follower. It stays the elected leader only if no other member can take over. */
+    private Optional<String> versionProblem(@Nullable String roleFailure) {
+        return database.minorVersion()
+                .objection()
+                .filter(_ -> roleFailure != null || log.status().isLeading());
     }
 
     /** What needs a person about slots and subscriptions. */

@@ -83,7 +83,7 @@ final class Leadership {
                 && parts.initialLeader()
                         .filter(first -> !first.equals(status.node()))
                         .isPresent();
-        boolean abstains = defers || database.damage().isWithheld();
+        boolean abstains = defers || database.damage().isWithheld() || database.isTooOld();
         boolean canLead = !abstains && machine.canLead();
         boolean isFit = canLead && isHealthy;
         Optional<NodeId> successor = isFit ? Optional.empty() : log.successor(null);

@@ -2,6 +2,7 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.cluster.transport.Identity;
+import io.omnisql.node.postgres.guard.MinorVersionCheck;
 import io.omnisql.node.postgres.guard.SequenceValues;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Standby;
@@ -66,6 +67,7 @@ final class LocalDatabase implements Database {
     private final Snapshots snapshots;
     private final Listener listener;
     private final DamageMark damage;
+    private final MinorVersionCheck minorVersion;
     private final LogicalSlots slots;
     private final UnloggedGuard unlogged;
     private final Leases leases;
@@ -123,6 +125,7 @@ final class LocalDatabase implements Database {
         this.unlogged = new UnloggedGuard(server.queries(), parts.allowsUnlogged());
         this.leases = new Leases(log, parts.replica());
         this.damage = new DamageMark(files.damageFile());
+        this.minorVersion = new MinorVersionCheck(server);
         this.copy = files.copy();
     }
 
@@ -154,6 +157,15 @@ final class LocalDatabase implements Database {
 
     DamageMark damage() {
         return damage;
+    }
+
+    MinorVersionCheck minorVersion() {
+        return minorVersion;
+    }
+
+    /** Whether PostgreSQL's minor version must not write to these data. */
+    boolean isTooOld() {
+        return minorVersion.objection().isPresent();
     }
 
     @Nullable
@@ -265,6 +277,9 @@ final class LocalDatabase implements Database {
         }
         if (running != null && damage.isWithheld()) {
             throw new IOException("This node's copy differs from that of other members, so it must not lead");
+        }
+        if (running != null && isTooOld()) {
+            minorVersion.require();
         }
         server.checkStandbyLimits();
         if (slots.installAnchor(this::kill)) {
@@ -414,6 +429,7 @@ final class LocalDatabase implements Database {
 
     @Override
     public void promote() throws IOException {
+        minorVersion.requireOfStandby(); // After the promotion a refusal would cost this copy.
         slots.roleEnded();
         server.promote();
     }
@@ -429,6 +445,7 @@ final class LocalDatabase implements Database {
             return null;
         }
         hasAcceptedSessions = true;
+        minorVersion.require();
         try (WalSource _ = source;
                 PostgresSession session = server.replicationSession("omnisql", SESSION_MAX)) {
             source = null;

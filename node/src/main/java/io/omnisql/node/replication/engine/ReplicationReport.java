@@ -51,6 +51,7 @@ public final class ReplicationReport {
         all.addAll(parts.server().limits().warnings());
         all.addAll(checks.logicalReplicationWarnings());
         all.addAll(checks.collations().warnings());
+        all.addAll(database.minorVersion().warnings());
         if (database.primary() != null) {
             all.addAll(database.unlogged().warnings());
         }
@@ -59,7 +60,7 @@ public final class ReplicationReport {
 
     /** Whether this node's data allow it to run the primary. */
     public boolean canLead() {
-        return machine.canLead();
+        return machine.canLead() && !database.isTooOld();
     }
 
     /** The last timeline of the decided WAL; 0 in a new cluster. */

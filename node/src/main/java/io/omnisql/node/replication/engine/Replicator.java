@@ -504,7 +504,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     /** Whether this node has data that follow the log. */
     public boolean hasUsableData() {
-        return report.timeline() > 0 && report.canLead();
+        return report.timeline() > 0 && machine.canLead();
     }
 
     /** The read path, which must learn of this node's removal from the cluster. */
