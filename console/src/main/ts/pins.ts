@@ -5,6 +5,7 @@ const REASONS: Readonly<Record<string, string>> = {
   computed_setting: "changes a setting whose name is computed",
   foreign_code: "runs code in another language",
   unread_code: "runs code that the node could not read",
+  process_id: "may have stored the id of its backend",
   resources: "has a temporary table, LISTEN, a held cursor or an advisory lock",
 };
 

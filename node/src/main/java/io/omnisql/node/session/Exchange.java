@@ -271,6 +271,9 @@ final class Exchange {
         Statement statement = running();
         hasCompletion = true;
         completed++;
+        if (statement != null) {
+            state.parseSettings().completed(statement);
+        }
         if (statement == null || statement.kind() == Kind.READ || statement.kind() == Kind.WRITE) {
             return;
         }

@@ -75,6 +75,7 @@ final class Execution {
 
     private record Ended() implements Step {}
 
+    private static final long NO_TIMER = -1;
     private static final Step PREPARING = new Preparing();
     private static final Transaction FAILED = new Transaction.Lost('E');
     private static final Set<Kind> WITHIN_TRANSACTION = Set.of(Kind.BEGIN, Kind.SET, Kind.READ, Kind.WRITE);
@@ -92,6 +93,8 @@ final class Execution {
     private Step step = PREPARING;
     private Transaction transaction;
     private Future<?> cancelling = Future.succeededFuture();
+    private SqlError cancellation = Errors.CANCELED;
+    private long statementTimer = NO_TIMER;
     private boolean isCancelled;
     private boolean usesKey;
 
@@ -135,7 +138,27 @@ final class Execution {
         } else {
             Target block = transaction instanceof Transaction.Block open ? open.target() : null;
             var _ = preparation.start(block).onSuccess(this::prepared);
+            if (preparation.waitsForCluster() || recovery.mayHaveRun()) {
+                startStatementTimer();
+            }
         }
+    }
+
+    /** PostgreSQL counts neither the wait for a backend nor an earlier attempt. Within a block, only it knows the limit. */
+    private void startStatementTimer() {
+        if (statementTimer != NO_TIMER
+                || step instanceof Ended
+                || isInBlock()
+                || request.executed().size() != 1
+                || !(effects.has(Kind.READ) || effects.has(Kind.WRITE))
+                || state.statementTimeout().isZero()) {
+            return;
+        }
+        Duration left = state.statementTimeout().minusNanos(System.nanoTime() - arrivalNanos);
+        statementTimer = Stages.schedule(session.loop(), left, () -> session.handle(() -> {
+            cancellation = Errors.STATEMENT_TIMEOUT;
+            cancel();
+        }));
     }
 
     /** Returns false if the block must stay rolled back. */
@@ -183,9 +206,9 @@ final class Execution {
 
     private void cancelled() {
         if (transaction instanceof Transaction.Lost && BlockEnd.comesFirst(request, Kind.COMMIT)) {
-            fail(recovery.errorFor(Errors.CANCELED), false, isReadyDue());
+            fail(recovery.errorFor(cancellation), false, isReadyDue());
         } else {
-            giveUp(Errors.CANCELED);
+            giveUp(cancellation);
         }
     }
 
@@ -262,21 +285,23 @@ final class Execution {
     }
 
     private void deliver(Route.Run run, Target target) {
-        if (run.delivery() == Delivery.KEYED || hidesKeyedWrite(run)) {
+        if (run.delivery() != Delivery.KEYED && !mayHideKeyedWrite(run, target)) {
+            send(run, target);
+        } else if (request.isOneTransaction()) {
             runKeyed(run, target);
         } else {
-            send(run, target);
+            reject(RequestRouter.KEY_NEEDS_WHOLE_REQUEST);
         }
     }
 
-    /** The router does not know the stored code. */
-    private boolean hidesKeyedWrite(Route.Run run) {
+    /** The router does not know the stored code. Code that the node has not read may write. */
+    private boolean mayHideKeyedWrite(Route.Run run, Target target) {
         return run.settings().idempotencyKey() != null
                 && run.site() == Site.LEADER
                 && !isInBlock()
-                && request.isOneTransaction()
                 && RequestRouter.isKeyable(request, effects)
-                && state.footprintAtPrimary(request.executed()).traits().contains(Trait.HIDDEN_WRITE);
+                && (state.footprintAtPrimary(request.executed()).mayHideWrite()
+ || (effects.has(Kind.READ) && request.isOneTransaction() && !state.knowsCodeAt(target)));
     }
 
     // ---- while it runs
@@ -744,6 +769,7 @@ final class Execution {
 
     private void end(Transaction next, boolean isReadyDue, @Nullable String failure) {
         close();
+        state.parseSettings().requestEnded(next instanceof Transaction.Block);
         if (!(next instanceof Transaction.Block)) {
             journal.clear();
             session.blockWatch().clear();
@@ -832,6 +858,9 @@ final class Execution {
         step = new Ended();
         if (last instanceof Replaying(BlockReplay replay)) {
             replay.stop();
+        }
+        if (statementTimer != NO_TIMER) {
+            session.loop().owner().cancelTimer(statementTimer);
         }
         preparation.stop();
         recovery.stopWatching();

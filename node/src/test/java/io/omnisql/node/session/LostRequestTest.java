@@ -194,6 +194,25 @@ class LostRequestTest {
     }
 
     @Test
+    void statementTimeoutCountsTheWaitForABackend() throws IOException {
+        WireClient client = fixture.open("statement_timeout=1500");
+        fixture.cluster.endTerm();
+
+        assertThat(client.query("INSERT INTO t VALUES (1)"))
+                .isEqualTo("E[57014 canceling statement due to statement timeout] Z[I]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT job()", "TABLE working"})
+    void queryThatMayWriteDoesNotRunWithoutItsIdempotencyKey(String sql) throws IOException {
+        WireClient client = fixture.open("omnisql.idempotency_key=k");
+
+        client.send(new Parse("", sql, List.of()), bind(""), EXECUTE, new ClientMessage.Flush());
+
+        assertThat(client.answerUpTo("EC")).startsWith("E[0A000");
+    }
+
+    @Test
     void continuedBlockHasOnlyTheRestOfItsTime() throws IOException {
         WireClient client = fixture.open("transaction_timeout=4s");
         client.run("BEGIN", "INSERT INTO t VALUES (1)");

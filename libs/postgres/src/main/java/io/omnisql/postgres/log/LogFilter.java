@@ -1,5 +1,6 @@
 package io.omnisql.postgres.log;
 
+import io.omnisql.postgres.sql.OwnStatements;
 import io.omnisql.postgres.log.LogMessage.Part;
 import io.omnisql.postgres.protocol.WrongGroup;
 import java.util.List;
@@ -27,6 +28,8 @@ public record LogFilter(
     public static final List<String> LEVELS = List.of("WARNING", "ERROR", "LOG", "FATAL", "PANIC");
 
     private static final Set<String> EVENTS = Set.of("LOG", "FATAL", "PANIC");
+
+    private static final Set<String> PREPARATIONS = Set.of("PARSE", "PREPARE");
 
     /** The SQLSTATE classes for exhausted resources, errors of the system and internal errors. */
     private static final Pattern SERVER_STATE = Pattern.compile("(53|58|XX)...");
@@ -64,7 +67,16 @@ public record LogFilter(
 
     private static boolean isRoutine(LogMessage message) {
         return ROUTINE.matcher(message.text()).matches()
-                || WrongGroup.matches(message.header().state(), message.text());
+                || WrongGroup.matches(message.header().state(), message.text())
+                || isRefusedCopy(message);
+    }
+
+    /** A driver may keep a statement whose table is gone. A client that chooses this name can hide only errors of its own preparations. */
+    private static boolean isRefusedCopy(LogMessage message) {
+        LogHeader header = message.header();
+        return header.value('a').equals(OwnStatements.COPYING)
+                && PREPARATIONS.contains(header.value('i'))
+                && isOrdinary(message);
     }
 
     private static String marked(String text) {

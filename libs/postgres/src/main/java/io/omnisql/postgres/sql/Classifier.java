@@ -27,6 +27,7 @@ public final class Classifier {
     private static final int HEAD_TOKENS = 12;
     private static final int NAMES_MAX = 32;
     private static final Set<String> DEFINITIONS = Set.of("create", "alter", "drop");
+    private static final String PROCESS_ID = "pg_backend_pid";
     private static final String HINT_MARK = "omnisql:";
     private static final Pattern HINT = Pattern.compile("(?<![^\\s,])(\\w++)=([^\\s,]*+)");
     private static final Pattern DOTTED_NAME = Pattern.compile("(?<![\\w.])[A-Za-z_]\\w{0,62}+\\.[\\w.]{1,127}+");
@@ -165,6 +166,7 @@ public final class Classifier {
         }
         Kind kind = kind();
         mark(Trait.IRREVERSIBLE, kind == Kind.READ && head(0).equals("copy") && !clauses.contains(Clause.STDOUT));
+        mark(Trait.CREATES, kind == Kind.OTHER && (head.contains("create") || clauses.contains(Clause.INTO)));
         mark(Trait.TRANSACTION_IDS, idCalls > 0 && evaluatesExpressions(kind));
         if (kind == Kind.SET || kind == Kind.SHOW) {
             return setting(kind, hints, start);
@@ -188,7 +190,10 @@ public final class Classifier {
         }
         Footprint footprint = Footprint.NONE;
         boolean isWrite =
-                clauses.contains(Clause.CHANGES_ROWS) || (kind != Kind.READ && !DEFINITIONS.contains(head(0)));
+                clauses.contains(Clause.CHANGES_ROWS) || (kind != Kind.READ && !head(0).equals("create"));
+        if (isWrite && traits.contains(Trait.PROCESS_ID)) {
+            words.add(Words.code(PROCESS_ID) | Words.CALLED);
+        }
         Words all = words.take(isWrite);
         if (traits.contains(Trait.SETTINGS) || clauses.contains(Clause.UNUSUAL)) {
             Source source = source(start);
@@ -311,7 +316,9 @@ public final class Classifier {
     private void opened() {
         boolean isTable = beforePrevious.equals("into") || beforePrevious.equals("copy");
         if (followsName && !isTable && !(head(0).equals("execute") && depth == 0)) {
-            words.add(Words.code(previous) | Words.CALLED);
+            if (depth > 0 || !previous.equals(PROCESS_ID)) { // Outside parentheses, only a write can store it.
+                words.add(Words.code(previous) | Words.CALLED);
+            }
             call(previous);
         }
         depth++;
@@ -331,7 +338,7 @@ public final class Classifier {
         switch (function) {
             case "nextval", "setval" -> traits.add(Trait.SEQUENCE);
             case "currval", "lastval" -> traits.add(Trait.LAST_VALUE);
-            case "pg_backend_pid" -> traits.add(Trait.PROCESS_ID);
+            case PROCESS_ID -> traits.add(Trait.PROCESS_ID);
             case "pg_notify" -> clauses.add(Clause.CHANGES_ROWS);
             case "set_config" -> {
                 traits.add(Trait.SET_CONFIG);

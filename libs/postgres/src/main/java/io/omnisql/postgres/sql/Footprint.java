@@ -71,6 +71,11 @@ public record Footprint(
         return both.size() <= SETTINGS_MAX && !both.contains(ANY_SETTING) ? both : Set.of(ANY_SETTING);
     }
 
+    /** Whether a query with this footprint may write through code that it does not call by name, or that is unread. */
+    public boolean mayHideWrite() {
+        return traits.contains(Trait.HIDDEN_WRITE) || (pin != null && pin.reason() == Reason.UNREAD_CODE);
+    }
+
     /** What this or the other code may do. */
     public Footprint with(Footprint other) {
         if (other.equals(NONE)) {

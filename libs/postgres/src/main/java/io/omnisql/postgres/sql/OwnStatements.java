@@ -5,6 +5,9 @@ public final class OwnStatements {
     /** It ends the text, because PostgreSQL 18 drops a comment before a statement. */
     public static final String MARK = "/* omnisql */";
 
+    /** The application_name while a node prepares a session's statements at another backend. */
+    public static final String COPYING = "omnisql:copy";
+
     private OwnStatements() {}
 
     /** One statement, which must not end with a semicolon or a line comment, with the mark. */

@@ -18,7 +18,9 @@ public record Pin(Reason reason, String object) {
         FOREIGN_CODE,
         /** The node could not read a statement or the stored code, for example because of its size. */
         UNREAD_CODE,
-        /** The session has temporary objects, subscriptions, held cursors or session locks. */
+        /** A write may have stored the id of the session's process, which no other backend has. */
+        PROCESS_ID,
+        /** The session has temporary objects or slots, subscriptions, held cursors or session locks. */
         RESOURCES
     }
 

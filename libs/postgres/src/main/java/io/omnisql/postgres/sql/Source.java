@@ -107,6 +107,7 @@ final class Source {
         return switch (at(start)) {
             case "set" -> set(start + 1);
             case "reset" -> set(start + 1).with(Footprint.of(Trait.SETTINGS));
+            case "create" -> Footprint.of(Trait.CREATES);
             case "listen" -> Footprint.of(Trait.RESOURCES);
             case "unlisten", "discard", "drop" -> Footprint.of(Trait.RELEASES);
             case "prepare", "deallocate", "do" -> Footprint.of(Reason.DYNAMIC_SQL);

@@ -121,6 +121,8 @@ public record Statement(
         SETTINGS,
         /** It may create temporary objects, held cursors, subscriptions or session locks. */
         RESOURCES,
+        /** It may create an object, which the search path can make temporary. */
+        CREATES,
         /** It may reset settings. */
         RESETS,
         /** It may drop what {@link #RESOURCES} creates. */

@@ -127,7 +127,10 @@ public final class StoredCode {
             Footprint found = byWord.get(word);
             all = found == null ? all : all.with(found);
         }
-        return all;
+        // A function may store its argument.
+        return all.traits().contains(Trait.PROCESS_ID) && all.traits().contains(Trait.PLANNED)
+                ? all.with(Footprint.of(Reason.PROCESS_ID))
+                : all;
     }
 
     private Footprint behind(int word) {
@@ -135,7 +138,8 @@ public final class StoredCode {
     }
 
     private void add(int word, Footprint more, Deque<Integer> changed) {
-        Footprint both = behind(word).with(more);
+        boolean storesProcessId = (word & Words.WRITTEN) != 0 && more.traits().contains(Trait.PROCESS_ID);
+        Footprint both = behind(word).with(more).with(storesProcessId ? Footprint.of(Reason.PROCESS_ID) : Footprint.NONE);
         if (!both.equals(behind(word))) {
             byWord.put(word, both);
             changed.add(word);

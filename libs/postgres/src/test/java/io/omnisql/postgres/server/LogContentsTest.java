@@ -190,6 +190,17 @@ class LogContentsTest {
     }
 
     @Test
+    void refusedCopyOfAPreparedStatementIsNoError() throws IOException {
+        try (var client = clientWith(Map.of())) {
+            client.execute("SET application_name = 'omnisql:copy'");
+            fail(client, "PREPARE stale AS TABLE copied");
+            fail(client, "TABLE queried");
+
+            assertThat(logged("log")).contains("relation \"queried\"").doesNotContain("copied");
+        }
+    }
+
+    @Test
     void wrongGuessOfARouterIsNoError() throws IOException {
         try (var client = clientWith(Map.of())) {
             for (String need : List.of("rows of group 2", "a review")) {

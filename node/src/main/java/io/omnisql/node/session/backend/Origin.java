@@ -55,7 +55,8 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
             }
         }
         defaults.keySet()
-                .removeAll(Set.of(ROLE_ID, DATABASE_ID, SessionProbe.AUTHORIZATION, SessionProbe.IDLE_TIMEOUT));
+                .removeAll(Set.of(ROLE_ID, DATABASE_ID, SessionProbe.AUTHORIZATION));
+        SessionProbe.TIMERS.forEach(defaults::remove);
         // A switch to read-only must show in the next backend; see isReadOnly.
         defaults.remove(SessionProbe.READ_ONLY, "off");
         defaults.values().removeIf(value -> !RoleFacts.isStartupValue(value));

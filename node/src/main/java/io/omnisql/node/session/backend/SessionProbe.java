@@ -1,5 +1,6 @@
 package io.omnisql.node.session.backend;
 
+import java.util.HashSet;
 import io.omnisql.postgres.login.ClientSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param basics the settings {@code omnisql.*}, the roles, and the settings that the node acts on
  * @param changed the other settings that the session has changed; complete only if they were asked for
+ * @param reals those of them that belong to an extension and have a floating-point value, which is shown rounded
+ * @param roleIds the object ids behind the settings for roles; 0 for none
  * @param needsPrivileges whether only a privileged role may set one of those, so that a copy may fail
  * @param hasResources whether the session has state that cannot be copied; known only if it was asked for
  */
 record SessionProbe(
-        Map<String, String> basics, Map<String, String> changed, boolean needsPrivileges, boolean hasResources) {
+        Map<String, String> basics, Map<String, String> changed, Set<String> reals, Map<String, String> roleIds, boolean needsPrivileges, boolean hasResources) {
     static final String ROLE = "role";
     static final String AUTHORIZATION = "session_authorization";
     static final String READ_ONLY = "default_transaction_read_only";
@@ -29,6 +32,10 @@ record SessionProbe(
     static final String COMMIT_MODE = "synchronous_commit";
     static final String IDLE_TIMEOUT = "idle_session_timeout";
     static final String CONNECTION_CHECK = "client_connection_check_interval";
+    static final String STATEMENT_TIMEOUT = "statement_timeout";
+
+    /** The limits that the node applies while PostgreSQL cannot. */
+    static final List<String> TIMERS = List.of(IDLE_TIMEOUT, CONNECTION_CHECK, STATEMENT_TIMEOUT);
 
     /** The names in the parameter that {@link #list} makes. */
     static final String LIST = "pg_catalog.string_to_array(pg_catalog.convert_from($1, 'UTF8'), ',')";
@@ -38,7 +45,7 @@ record SessionProbe(
             .map(name -> ClientSettings.PREFIX + name)
             .toList();
     private static final List<String> BUILT_IN =
-            List.of(AUTHORIZATION, ROLE, READ_ONLY, ISOLATION, COMMIT_MODE, IDLE_TIMEOUT, CONNECTION_CHECK);
+            Stream.concat(Stream.of(AUTHORIZATION, ROLE, READ_ONLY, ISOLATION, COMMIT_MODE), TIMERS.stream()).toList();
     private static final List<String> BASICS =
             Stream.concat(OWN.stream(), BUILT_IN.stream()).toList();
 
@@ -57,8 +64,16 @@ record SessionProbe(
             .collect(Collectors.joining(", ", "SELECT ", ""));
 
     private static final String READ_CHANGED = """
-            SELECT pg_catalog.convert_to(name, 'UTF8'), pg_catalog.convert_to(setting, 'UTF8'), context OPERATOR(pg_catalog.<>) 'user'
+            SELECT pg_catalog.convert_to(name, 'UTF8'), pg_catalog.convert_to(setting, 'UTF8'), context OPERATOR(pg_catalog.<>) 'user',
+              vartype OPERATOR(pg_catalog.=) 'real' AND pg_catalog.strpos(name, '.') OPERATOR(pg_catalog.>) 0
             FROM pg_catalog.pg_settings WHERE source OPERATOR(pg_catalog.=) 'session'""";
+
+    private static final String ID = " id";
+
+    private static final String READ_ROLE_IDS = """
+            SELECT name, pg_catalog.textsend(coalesce(pg_catalog.to_regrole(pg_catalog.quote_ident(held))::pg_catalog.oid, 0)::pg_catalog.text)
+            FROM (VALUES ('%s'::pg_catalog.bytea, session_user),
+              ('%s', CASE WHEN pg_catalog.current_setting('role') OPERATOR(pg_catalog.<>) 'none' THEN current_user END)) AS roles (name, held)""".formatted(AUTHORIZATION + ID, ROLE + ID);
 
     /** pg_settings lacks custom settings. */
     private static final String READ_CUSTOM = """
@@ -71,6 +86,8 @@ record SessionProbe(
               OR EXISTS (SELECT FROM pg_catalog.pg_cursor() WHERE is_holdable)
               OR EXISTS (SELECT FROM pg_catalog.pg_depend WHERE refobjid OPERATOR(pg_catalog.=) pg_catalog.pg_my_temp_schema()
                 AND refclassid OPERATOR(pg_catalog.=) 'pg_catalog.pg_namespace'::pg_catalog.regclass)
+              OR EXISTS (SELECT FROM pg_catalog.pg_get_replication_slots()
+                WHERE temporary AND active_pid OPERATOR(pg_catalog.=) pg_catalog.pg_backend_pid())
               OR EXISTS (SELECT FROM pg_catalog.pg_lock_status()
                 WHERE locktype OPERATOR(pg_catalog.=) 'advisory' AND pid OPERATOR(pg_catalog.=) pg_catalog.pg_backend_pid())""";
 
@@ -81,13 +98,13 @@ record SessionProbe(
 
     /** Also asks for the changed settings. Custom ones are found only by their names. */
     static void addSettings(Script script, Set<String> customNames) {
-        script.add(READ_CHANGED);
+        script.add(READ_CHANGED).add(READ_ROLE_IDS);
         if (!customNames.isEmpty()) {
             script.add(READ_CUSTOM, list(customNames));
         }
     }
 
-    /** Also asks for temporary objects, subscriptions, held cursors and session locks. */
+    /** Also asks for temporary objects and slots, subscriptions, held cursors and session locks. */
     static void addResources(Script script) {
         script.add(FIND_RESOURCES);
     }
@@ -96,6 +113,7 @@ record SessionProbe(
     static SessionProbe of(Answer answer) {
         Map<String, String> basics = new HashMap<>();
         Map<String, String> changed = new HashMap<>();
+        Set<String> reals = new HashSet<>();
         boolean needsPrivileges = false;
         boolean hasResources = false;
         for (List<byte @Nullable []> row : answer.rows()) {
@@ -104,19 +122,39 @@ record SessionProbe(
                     basics.put(BASICS.get(i), text(row.get(i)));
                 }
             } else if (row.size() > 1) {
-                needsPrivileges |= row.size() == 3 && text(row.get(2)).equals("\1");
-                changed.put(text(row.get(0)).toLowerCase(Locale.ROOT), text(row.get(1)));
+                String name = text(row.get(0)).toLowerCase(Locale.ROOT);
+                changed.put(name, text(row.get(1)));
+                needsPrivileges |= isTrue(row, 2);
+                if (isTrue(row, 3)) {
+                    reals.add(name);
+                }
             } else {
                 hasResources = true;
             }
         }
         changed.keySet().removeIf(name -> TRANSIENT.contains(name) || isCopiedAsBasic(name));
-        return new SessionProbe(basics, changed, needsPrivileges, hasResources);
+        Map<String, String> roleIds = new HashMap<>();
+        for (String name : List.of(AUTHORIZATION, ROLE)) {
+            roleIds.compute(name, (_, _) -> changed.remove(name + ID));
+        }
+        return new SessionProbe(basics, changed, reals, roleIds, needsPrivileges, hasResources);
+    }
+
+    private static boolean isTrue(List<byte @Nullable []> row, int column) {
+        return column < row.size() && text(row.get(column)).equals("\1");
     }
 
     /** Whether only the basics tell if the session has changed this setting. */
     static boolean isCopiedAsBasic(String name) {
-        return name.equals(AUTHORIZATION) || name.equals(ROLE) || OWN.contains(name);
+        return isRole(name) || isOwn(name);
+    }
+
+    static boolean isRole(String name) {
+        return name.equals(AUTHORIZATION) || name.equals(ROLE);
+    }
+
+    static boolean isOwn(String name) {
+        return OWN.contains(name);
     }
 
     static byte[] list(Collection<String> rawNames) {

@@ -55,13 +55,15 @@ public final class SessionState {
     private final CodeCache.All allCaches;
     private final Map<Site, CodeCache> caches = new EnumMap<>(Site.class);
     private final PendingChanges pending = new PendingChanges();
+    private final ParseSettings parseSettings = new ParseSettings();
+    private final RealSettings realSettings = new RealSettings();
     private Map<String, String> initialBasics = Map.of();
     private Map<String, String> basics = Map.of();
     private boolean isReadOnly;
     private boolean isSerializable;
     private boolean isCommitSynchronous;
     private Duration idleTimeout = Duration.ZERO;
-    /** The settings that differ from those at the start. Never changed in place. */
+    /** The settings that differ from those at the start, with the object ids of roles. Never changed in place. */
     private Map<String, String> changed = Map.of();
 
     private ClientSettings initial;
@@ -140,6 +142,11 @@ public final class SessionState {
     /** The prepared statements. */
     public PreparedStatements statements() {
         return statements;
+    }
+
+    /** The settings under which PostgreSQL reads the session's next statement. */
+    public ParseSettings parseSettings() {
+        return parseSettings;
     }
 
     /** Brings the node's knowledge of the stored code up to date. Usually it is, and the future is complete. */
@@ -276,6 +283,11 @@ public final class SessionState {
     /** The session's client_connection_check_interval; zero for none. */
     public Duration connectionCheckInterval() {
         return duration(SessionProbe.CONNECTION_CHECK);
+    }
+
+    /** The session's statement_timeout outside a block; zero for none. */
+    public Duration statementTimeout() {
+        return duration(SessionProbe.STATEMENT_TIMEOUT);
     }
 
     private Duration duration(String basic) {
@@ -469,17 +481,8 @@ public final class SessionState {
     public void executing(Target target, List<Statement> executed) {
         target.traces().add(executed);
         pending.add(executed);
-        // The code is looked up after the request, when its DDL may have renamed or dropped what a write before it has
-        // reached.
-        int lastDefinition = executed.size() - 1;
-        while (lastDefinition > 0 && executed.get(lastDefinition).kind() != Statement.Kind.OTHER) {
-            lastDefinition--;
-        }
-        if (lastDefinition > 0) {
-            pending.add(footprintAtPrimary(executed.subList(0, lastDefinition).stream()
-                    .filter(statement -> statement.kind() == Statement.Kind.WRITE)
-                    .toList()));
-        }
+        // The code is looked up again after the request. By then this or another session may have replaced it.
+        pending.add(footprint(target.site(), executed));
     }
 
     /** A statement has failed with this SQLSTATE. */
@@ -516,6 +519,7 @@ public final class SessionState {
 
     /** A SET has succeeded. A rollback to a savepoint may undo it, so reads keep the stronger settings until the transaction ends. */
     public void completed(Statement set) {
+        realSettings.completed(set);
         try {
             inTransaction = RequestRouter.after(set, inTransaction, initial).strongerOf(inTransaction);
         } catch (SqlFailure invalid) {
@@ -531,13 +535,21 @@ public final class SessionState {
             reportedBeforeBlock.putIfAbsent(name, earlier);
             pending.addReport();
         }
-        dialect = Dialect.of(reported);
+        reportsChanged();
         return !value.equals(earlier);
+    }
+
+    private void reportsChanged() {
+        dialect = Dialect.of(reported);
+        parseSettings.update(reported, changed);
     }
 
     /** PostgreSQL has defined a statement at this target, or has dropped it if the definition is null. */
     public void prepared(Target target, String name, @Nullable Prepared definition) {
         statements.set(name, definition);
+        if (definition != null) {
+            parseSettings.prepared(name, definition);
+        }
         Prepared _ = definition == null
                 ? target.statements().remove(name)
                 : target.statements().put(name, definition);
@@ -631,6 +643,7 @@ public final class SessionState {
         }
         forgetAnswers();
         pending.clear();
+        parseSettings.requestEnded(false);
         inTransaction = settings;
     }
 
@@ -638,7 +651,7 @@ public final class SessionState {
     public void forgetAnswers() {
         statements.rollBack();
         reported.putAll(unconfirmedReports);
-        dialect = Dialect.of(reported);
+        reportsChanged();
         hasLastAllStatements = false;
     }
 
@@ -647,7 +660,7 @@ public final class SessionState {
         Map<String, String> reverted = Map.copyOf(reportedBeforeBlock);
         reportedBeforeBlock.clear();
         reported.putAll(reverted);
-        dialect = Dialect.of(reported);
+        reportsChanged();
         return reverted;
     }
 
@@ -797,9 +810,8 @@ public final class SessionState {
         boolean resets = pending.has(Trait.RESETS) && !changed.isEmpty();
         boolean forSettings = pending.has(Trait.SETTINGS)
                 || forAll
-                || (resets && !changed.keySet().stream().allMatch(SessionProbe::isCopiedAsBasic));
-        boolean forResources =
-                pending.has(Trait.RESOURCES) || forAll || (pending.has(Trait.RELEASES) && holder != null);
+                || (resets && !changed.keySet().stream().allMatch(SessionProbe::isOwn));
+        boolean forResources = pending.mayHaveResources() || forAll || (pending.has(Trait.RELEASES) && holder != null);
         if (!forSettings && !forResources && !resets && !hasUnknownCode && !pending.has(Trait.OWN_SETTINGS)) {
             pending.clear();
             return null;
@@ -830,12 +842,7 @@ public final class SessionState {
     }
 
     private List<SqlError> surveyed(Target target, SessionProbe survey, boolean hasSettings, boolean hasResources) {
-        Map<String, String> now = new HashMap<>(hasSettings ? survey.changed() : changed);
-        survey.basics().forEach((name, value) -> {
-            if (SessionProbe.isCopiedAsBasic(name)) {
-                String _ = value.equals(initialBasics.get(name)) ? now.remove(name) : now.put(name, value);
-            }
-        });
+        Map<String, String> now = toCopy(survey, hasSettings);
         Site holderNow = !hasResources
                 ? holder
                 : survey.hasResources() ? target.site() : holder == target.site() ? null : holder;
@@ -847,8 +854,33 @@ public final class SessionState {
         }
         holder = holderNow;
         changed = now;
+        parseSettings.update(reported, now);
         target.setSettings(now);
         return adopt(survey.basics());
+    }
+
+    /** The values that give another backend the surveyed settings. A setting without such a value pins the session. */
+    private Map<String, String> toCopy(SessionProbe survey, boolean hasSettings) {
+        Map<String, String> now = new HashMap<>(hasSettings ? survey.changed() : changed);
+        survey.basics().forEach((name, value) -> {
+            if (!SessionProbe.isCopiedAsBasic(name)) {
+                return;
+            }
+            if (value.equals(initialBasics.get(name))) {
+                now.remove(name);
+            } else if (SessionProbe.isRole(name)) {
+                now.compute(name, (_, known) -> survey.roleIds().getOrDefault(name, known));
+            } else {
+                now.put(name, value);
+            }
+        });
+        for (String name : survey.reals()) {
+            realSettings
+                    .exact(name, Objects.requireNonNull(now.get(name)), changed.get(name))
+                    .ifPresentOrElse(text -> now.put(name, text), () -> pinFor(new Pin(Pin.Reason.COMPUTED_SETTING)));
+        }
+        realSettings.clear();
+        return now;
     }
 
     /** An invalid value leaves the earlier one in force, and is reported once. */

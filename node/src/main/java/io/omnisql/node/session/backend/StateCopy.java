@@ -1,5 +1,6 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.postgres.sql.OwnStatements;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.Site;
@@ -25,6 +26,15 @@ final class StateCopy {
     private static final String SET =
             "SELECT pg_catalog.set_config(pg_catalog.convert_from($1, 'UTF8'), pg_catalog.convert_from($2, 'UTF8'), false)";
 
+    private static final String SET_LOCAL =
+            "SELECT pg_catalog.set_config(pg_catalog.convert_from($1, 'UTF8'), pg_catalog.convert_from($2, 'UTF8'), true)";
+
+    /** Takes the id of a role, whose name may have passed to another. Zero stands for none. */
+    private static final String SET_ROLE = """
+            SELECT pg_catalog.set_config(pg_catalog.convert_from($1, 'UTF8'),
+              CASE WHEN id OPERATOR(pg_catalog.=) 0 THEN 'none' ELSE pg_catalog.pg_get_userbyid(id) END, false)
+            FROM CAST(pg_catalog.convert_from($2, 'UTF8') AS pg_catalog.oid) AS id""";
+
     private static final List<String> ROLES = List.of(SessionProbe.AUTHORIZATION, SessionProbe.ROLE);
 
     /** Follows each definition. PostgreSQL answers it only if the definition has succeeded. */
@@ -32,9 +42,10 @@ final class StateCopy {
             .appendBuffer(FrontendMessage.describe('S', "omnisql:copied"))
             .appendBuffer(FrontendMessage.close('S', "omnisql:copied"));
 
-    /** A request must not wait for a lock on a table that only another statement of its session names. */
+    /** A request must not wait for a lock on a table that only another statement of its session names. The log omits the refusals. */
     private static final Buffer WITHOUT_WAITING = Script.readCommitted()
-            .add("SELECT pg_catalog.set_config('lock_timeout', '1ms', true)")
+            .add("SELECT pg_catalog.set_config('lock_timeout', '1ms', true), pg_catalog.set_config('application_name', '%s', true)"
+                    .formatted(OwnStatements.COPYING))
             .closed();
 
     private static final String SAVEPOINT = "SAVEPOINT \"omnisql:node\"";
@@ -85,17 +96,20 @@ final class StateCopy {
     }
 
     private static Script addDifferences(Script script, Map<String, String> present, Map<String, String> wanted) {
-        script.prepareOwn(SET, List.of());
         // Other settings may need the rights of the login role. A change of the authorization also changes the role.
         List<String> roles = ROLES.stream()
                 .dropWhile(name -> !present.containsKey(name) && !wanted.containsKey(name))
                 .toList();
+        script.prepareOwn(SET, List.of());
         roles.forEach(name -> set(script, name, null));
         Stream.concat(present.keySet().stream(), wanted.keySet().stream())
                 .distinct()
                 .filter(name -> !ROLES.contains(name) && !Objects.equals(present.get(name), wanted.get(name)))
                 .forEach(name -> set(script, name, wanted.get(name)));
-        roles.forEach(name -> set(script, name, wanted.get(name)));
+        if (!roles.isEmpty()) {
+            script.prepareOwn(SET_ROLE, List.of());
+            roles.forEach(name -> set(script, name, wanted.get(name)));
+        }
         return script;
     }
 
@@ -133,14 +147,18 @@ final class StateCopy {
         Buffer messages = Buffer.buffer().appendBuffer(closes);
         if (!missing.isEmpty()) {
             messages.appendBuffer(WITHOUT_WAITING);
-            missing.forEach(definition -> messages.appendBuffer(definition.messages));
+            Map<String, String> inEffect = ParseSettings.of(target.reports(), target.settings());
+            for (Definition definition : missing) {
+                inEffect = addSettings(messages, inEffect, definition.prepared);
+                messages.appendBuffer(definition.messages);
+            }
         }
         return target.call(messages.appendBuffer(FrontendMessage.SYNC), 1, limit)
                 .compose(answer -> define(target, record(target, missing, answer), missing, limit));
     }
 
     /**
-     * Defines one statement under the current settings, also within a block, and waits for its locks. The result is PostgreSQL's
+     * Defines one statement under the current role and search path, also within a block, and waits for its locks. The result is PostgreSQL's
      * refusal, which leaves the block intact. Fails only if the target is lost.
      *
      * @param start what precedes a request at this target
@@ -158,6 +176,7 @@ final class StateCopy {
         if (isInBlock) {
             messages.appendBuffer(new Script().add(SAVEPOINT).closed());
         }
+        var _ = addSettings(messages, ParseSettings.of(target.reports(), target.settings()), prepared);
         return target.call(messages.appendBuffer(defining).appendBuffer(FrontendMessage.SYNC))
                 .compose(answer -> {
                     Buffer rest =
@@ -182,12 +201,26 @@ final class StateCopy {
         return target.call(messages.appendBuffer(FrontendMessage.SYNC), 1, limit);
     }
 
+    /** Appends the messages that change settings until the end of the transaction, to those of the statement's first preparation. */
+    private static Map<String, String> addSettings(Buffer messages, Map<String, String> inEffect, Prepared prepared) {
+        Map<String, String> wanted = prepared.settings();
+        if (wanted == null || wanted.isEmpty() || wanted.equals(inEffect)) {
+            return inEffect;
+        }
+        Script script = new Script().prepareOwn(SET_LOCAL, List.of());
+        ParseSettings.NAMES.stream()
+                .filter(name -> !Objects.equals(wanted.get(name), inEffect.get(name)))
+                .forEach(name -> set(script, name, wanted.get(name)));
+        messages.appendBuffer(script.closed());
+        return wanted;
+    }
+
     private static @Nullable Buffer defining(String name, Prepared prepared) {
         String sql = prepared.sql();
         Buffer messages = sql == null
                 ? prepared.parseForCopy()
                 : new Script().prepare(sql, List.of()).execute(List.of()).closed();
-        return messages == null
+        return messages == null || prepared.settings() == null
                 ? null
                 : Buffer.buffer()
                         .appendBuffer(messages)
@@ -196,7 +229,7 @@ final class StateCopy {
 
     /**
      * Removes the answered definitions. Each ends with an error, or with the RowDescription or NoData of its confirmation. Returns the
-     * messages that close the statements whose types have changed: the client would misread their values.
+     * messages that close the statements whose columns have changed: the client would misread their values.
      */
     private static Buffer record(Target target, Deque<Definition> sent, Answer answer) {
         Buffer closes = Buffer.buffer();

@@ -58,7 +58,7 @@ final class Traces {
         readsSequences |= changes.has(Trait.LAST_VALUE);
         isPrivate |= hasShownProcessId
                 || changes.pin() != null
-                || changes.has(Trait.RESOURCES)
+                || changes.mayHaveResources()
                 || changes.has(Trait.COMPILED);
         hasChangedSettings |= changes.isKnown();
         hasPlannedFunctions |= changes.has(Trait.PLANNED);

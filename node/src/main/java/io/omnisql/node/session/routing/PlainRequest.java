@@ -42,6 +42,11 @@ public record PlainRequest(
                 : null;
     }
 
+    /** Whether the messages of a plain request that begins with Bind have a Describe. */
+    static boolean describes(Buffer bytes) {
+        return bytes.getByte(1 + bytes.getInt(1)) == 'D';
+    }
+
     /** Null unless the statement is plain. */
     static @Nullable PlainRequest of(Statement statement, Buffer bytes, @Nullable Prepared definition) {
         boolean isPlain = (statement.kind() == Kind.READ || statement.kind() == Kind.WRITE)

@@ -1,5 +1,9 @@
 package io.omnisql.node.session.routing;
 
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.nio.charset.StandardCharsets;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.BackendMessage.Column;
 import io.omnisql.postgres.protocol.Frames;
@@ -25,6 +29,11 @@ public final class Prepared {
     private @Nullable Buffer parameters;
 
     private int @Nullable [] columns;
+
+    /** A digest of the names and type modifiers of the columns that the client has been told; null before that. */
+    private @Nullable UUID labels;
+
+    private @Nullable Map<String, String> settings = Map.of();
     private boolean isInspected;
 
     private Prepared(Statement statement, @Nullable Buffer parse, @Nullable String sql) {
@@ -59,23 +68,45 @@ public final class Prepared {
         return sql;
     }
 
+    /** The settings under which PostgreSQL has read its text; null if they are unknown, so that no copy is possible. */
+    public @Nullable Map<String, String> settings() {
+        return settings;
+    }
+
+    /** Sets the {@link #settings}. */
+    public void parsedUnder(@Nullable Map<String, String> values) {
+        settings = values;
+    }
+
     /** Whether a backend that has this statement need not prepare the other. */
     public boolean standsFor(@Nullable Prepared other) {
         return other != null
                 && canBeCopied()
                 && Objects.equals(parse, other.parse)
                 && Objects.equals(sql, other.sql)
+                && settings != null
+                && settings.equals(other.settings)
                 && Objects.equals(parameters, other.parameters)
+                && Objects.equals(labels, other.labels)
                 && Arrays.equals(columns, other.columns);
     }
 
-    /** The client has got this whole ParameterDescription or RowDescription of it, and may rely on the types. */
+    /** The client has got this whole ParameterDescription, RowDescription or NoData of it, and may rely on all that it says. */
     public void described(Buffer message) {
         if (message.getByte(0) == 't' && parameters == null) {
             parameters = message.copy();
-        } else if (message.getByte(0) == 'T' && columns == null && hasOwnColumns()) {
-            columns = types(message);
+        } else if (message.getByte(0) == 'T' && labels == null && hasOwnColumns()) {
+            List<Column> told = BackendMessage.columns(message);
+            columns = types(told);
+            labels = labels(told);
+        } else if (message.getByte(0) == 'n' && labels == null) {
+            labels = labels(List.of());
         }
+    }
+
+    /** Whether the client has yet to be told its columns, or that it has none. */
+    boolean needsLabels() {
+        return labels == null;
     }
 
     /** Whether it may have result types that only its backend knows. */
@@ -103,15 +134,25 @@ public final class Prepared {
     public boolean fits(Buffer description) {
         return switch (description.getByte(0)) {
             case 't' -> parameters == null || parameters.equals(description);
-            case 'T' -> columns == null || Arrays.equals(columns, types(description));
+            case 'T' -> columns == null || fits(BackendMessage.columns(description));
             default -> columns == null;
         };
     }
 
-    private static int[] types(Buffer rowDescription) {
-        return BackendMessage.columns(rowDescription).stream()
-                .mapToInt(Column::type)
-                .toArray();
+    private boolean fits(List<Column> found) {
+        return Arrays.equals(columns, types(found)) && (labels == null || labels.equals(labels(found)));
+    }
+
+    private static int[] types(List<Column> columns) {
+        return columns.stream().mapToInt(Column::type).toArray();
+    }
+
+    private static UUID labels(List<Column> columns) {
+        var all = new StringBuilder();
+        for (Column column : columns) {
+            all.append(column.name()).append('\0').append(column.typeModifier()).append('\0');
+        }
+        return UUID.nameUUIDFromBytes(all.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /** The Parse message for another backend. PostgreSQL keeps the types of parameters that it has inferred, so it names them. */

@@ -117,7 +117,7 @@ public final class RequestReader {
         return switch (input.nextType()) {
             case 'B' -> {
                 String name = PlainRequest.boundStatement(all, 0);
-                yield name == null ? null : PlainRequest.of(statement(name), all, null);
+                yield name == null || describesFirst(name, all) ? null : PlainRequest.of(statement(name), all, null);
             }
             case 'Q' -> size == all.length() ? peekText(queryText(all), all, null, dialect) : null;
             case 'P' -> {
@@ -128,6 +128,12 @@ public final class RequestReader {
             }
             default -> null;
         };
+    }
+
+    /** The node must learn what the client is told about the columns of a statement. */
+    private boolean describesFirst(String name, Buffer request) {
+        Prepared known = prepared.get(truncated(name));
+        return known != null && known.needsLabels() && PlainRequest.describes(request);
     }
 
     private @Nullable PlainRequest peekText(byte[] sql, Buffer all, @Nullable Buffer parse, Dialect dialect) {

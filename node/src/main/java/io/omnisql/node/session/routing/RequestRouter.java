@@ -37,7 +37,9 @@ public final class RequestRouter {
             SqlState.FEATURE_NOT_SUPPORTED,
             "tablespaces are not supported",
             "Snapshots and backups hold only the data folder. Enlarge its volume instead.");
-    private static final SqlError KEY_NEEDS_WHOLE_REQUEST = SqlError.withHint(
+
+    /** The error for a request with an idempotency key that the node gets in parts. */
+    public static final SqlError KEY_NEEDS_WHOLE_REQUEST = SqlError.withHint(
             SqlState.FEATURE_NOT_SUPPORTED,
             "an idempotency key needs a request that the node can keep and repeat",
             "Send at most 20 MiB, without COPY FROM STDIN and without waiting for results before Sync.");
@@ -99,10 +101,10 @@ public final class RequestRouter {
         }
     }
 
-    /** Throws {@link SqlFailure} if a later part of a request, outside a block, is a write with an idempotency key. */
+    /** Throws {@link SqlFailure} if a later part of a request, outside a block, may write and has an idempotency key. */
     public static void refuseKeyedWrite(Request laterPart, SessionView session) {
         var executed = new Effects(false, laterPart.executed());
-        if (executed.mayCommit() && isKeyable(laterPart, executed) && hasKey(laterPart, session)) {
+        if ((executed.mayCommit() || executed.callsRoutines()) && isKeyable(laterPart, executed) && hasKey(laterPart, session)) {
             throw new SqlFailure(KEY_NEEDS_WHOLE_REQUEST);
         }
     }
@@ -221,7 +223,7 @@ public final class RequestRouter {
     private boolean needsKey() {
         return settings.idempotencyKey() != null
                 && isKeyable(request, executed)
-                && (executed.mayCommit() || (executed.callsRoutines() && request.isOneTransaction()));
+                && (executed.mayCommit() || executed.callsRoutines());
     }
 
     /** A session with state on the leader ends with the leader, so nobody would ask for the outcome. */

@@ -65,6 +65,9 @@ definition (name, use, source) AS (
   UNION ALL SELECT proname, use, 'declare variable users_type' FROM routine
     WHERE source ~* (SELECT '\mdeclare\M.*\m(' || string_agg(typname, '|') || ')\M' FROM pg_type built_in
       WHERE typnamespace = 'pg_catalog'::regnamespace AND EXISTS (SELECT FROM pg_type WHERE typname = built_in.typname AND oid <> built_in.oid))
+  -- In the language SQL, SELECT INTO creates a table.
+  UNION ALL SELECT routine.proname, use, 'create table' FROM routine JOIN pg_proc USING (oid) JOIN pg_language l ON l.oid = prolang
+    WHERE lanname = 'sql' AND regexp_replace(source, '\m(insert|merge)\s+into\M', '', 'gi') ~* '\minto\M'
   -- The SET clause of a function defines a custom setting for good.
   UNION ALL SELECT routine.proname, use, format('set local %I', split_part(setting, '=', 1))
     FROM routine JOIN pg_proc USING (oid), unnest(proconfig) AS setting WHERE setting ~ '^[^=]*[.]'
