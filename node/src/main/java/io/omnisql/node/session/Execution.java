@@ -34,6 +34,7 @@ import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Statement.Kind;
@@ -90,6 +91,7 @@ final class Execution {
     private final RequestRecovery recovery;
     private final Preparation preparation;
     private long arrivalNanos = System.nanoTime();
+    private @Nullable LoginSignal signal;
     private Step step = PREPARING;
     private Transaction transaction;
     private Future<?> cancelling = Future.succeededFuture();
@@ -285,6 +287,23 @@ final class Execution {
     }
 
     private void deliver(Route.Run run, Target target) {
+        signal = signal != null || transaction.status() == 'E' ? signal : LoginSignal.of(session, request);
+        if (signal == null) {
+            deliverAsItIs(run, target);
+            return;
+        }
+        call(signal.prepare(target), prepared -> {
+            if (isCancelled || target.loss() != null) {
+                dispatch();
+            } else if (prepared.failed()) {
+                giveUp(prepared.cause() instanceof SqlFailure refused ? refused.error() : Errors.NO_LEADER);
+            } else {
+                deliverAsItIs(run, target);
+            }
+        });
+    }
+
+    private void deliverAsItIs(Route.Run run, Target target) {
         if (run.delivery() != Delivery.KEYED && !mayHideKeyedWrite(run, target)) {
             send(run, target);
         } else if (request.isOneTransaction()) {
@@ -465,9 +484,13 @@ final class Execution {
     }
 
     /** Takes a frame if it belongs to the answer. */
-    boolean take(Target target, Frames frame) {
+    boolean take(Target target, Frames received) {
         if (!(step instanceof Running running) || !running.exchange.target().equals(target)) {
             return false;
+        }
+        Frames frame = signal == null ? received : signal.corrected(received);
+        if (frame == null) {
+            return true;
         }
         journal.received(frame);
         running.exchange.take(

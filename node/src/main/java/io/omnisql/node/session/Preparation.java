@@ -275,10 +275,9 @@ final class Preparation {
             await(session.borrower().isWaiting() ? Wait.BACKEND : Wait.CALL, opening, opened -> {
                 if (opened.succeeded()) {
                     open(run);
-                } else if (Targets.isDatabaseReplaced(opened.cause()) && isLastResort(run)) {
-                    attempt.complete(new Fatal(Targets.DATABASE_REPLACED));
                 } else if (opened.cause() instanceof SqlFailure refused && isLastResort(run)) {
-                    attempt.complete(new Refused(refused.error()));
+                    attempt.complete(
+                            Targets.endsSession(refused) ? new Fatal(refused.error()) : new Refused(refused.error()));
                 } else {
                     avoid(run.site());
                 }

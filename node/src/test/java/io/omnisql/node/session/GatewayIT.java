@@ -205,6 +205,17 @@ class GatewayIT {
     }
 
     @Test
+    void processIdOfALoginAtAStandbyEndsItsSessionThroughAGateway() throws IOException {
+        try (WireClient client = WireClient.open(CLUSTER, CLUSTER.follower(), "omnisql.read_level=local");
+                WireClient admin = WireClient.open(CLUSTER, gateway)) {
+            assertThat(admin.query("SELECT pg_terminate_backend(" + client.key().processId() + ")"))
+                    .isEqualTo("T D[t] C[SELECT 1] Z[I]");
+
+            assertThat(client.answer()).startsWith("E[57P01").endsWith("closed");
+        }
+    }
+
+    @Test
     void rowOfAnotherGatewayIsEnded() throws IOException {
         try (WireClient client = WireClient.open(CLUSTER, gateway, "application_name=ended");
                 WireClient admin = WireClient.open(CLUSTER, other)) {

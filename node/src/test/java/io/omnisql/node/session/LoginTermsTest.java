@@ -58,7 +58,7 @@ class LoginTermsTest {
     }
 
     private static void assertEnds(WireClient client, String sqlState) {
-        assertThat(client.query("SELECT 1")).startsWith("E[" + sqlState);
+        assertThat(client.query("SELECT 1")).startsWith("E[" + sqlState).endsWith("closed");
     }
 
     @ParameterizedTest
