@@ -133,6 +133,10 @@ class PlannedChangeIT {
     @Test
     void slotThatCannotSurviveIsRefusedUnlessItIsTemporary() throws SQLException {
         TestNode follower = cluster.followers().getFirst();
+        try (Connection session = follower.connect("local")) {
+            execute(session, "SELECT pg_create_physical_replication_slot('short', true, true)");
+            assertRefused(session, "SELECT pg_copy_physical_replication_slot('short', 'refused', false)");
+        }
         try (Connection session = follower.connect("leader")) {
             assertRefused(
                     session, "SELECT pg_create_logical_replication_slot('refused', 'pgoutput', twophase => true)");

@@ -24,7 +24,8 @@ public enum SpecialFunction {
             schema_to_xml_and_xmlschema database_to_xml_and_xmlschema ts_stat ts_rewrite"""),
     REPLICATION_SLOT("""
             pg_logical_slot_get_changes pg_logical_slot_get_binary_changes pg_logical_slot_peek_changes pg_logical_slot_peek_binary_changes
-            pg_create_logical_replication_slot pg_copy_logical_replication_slot pg_drop_replication_slot pg_replication_slot_advance"""),
+            pg_create_logical_replication_slot pg_copy_logical_replication_slot pg_drop_replication_slot pg_replication_slot_advance
+            pg_create_physical_replication_slot pg_copy_physical_replication_slot"""),
     SEED("setseed"),
     /** Its values follow the seed. */
     RANDOM("random random_normal"),
