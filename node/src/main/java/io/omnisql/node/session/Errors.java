@@ -11,7 +11,8 @@ final class Errors {
             "Check whether it took effect before you repeat it, or use an idempotency key.";
 
     static final SqlError CANCELED = SqlError.of(SqlState.QUERY_CANCELED, "canceling statement due to user request");
-    static final SqlError STATEMENT_TIMEOUT = SqlError.of(SqlState.QUERY_CANCELED, "canceling statement due to statement timeout");
+    static final SqlError STATEMENT_TIMEOUT =
+            SqlError.of(SqlState.QUERY_CANCELED, "canceling statement due to statement timeout");
     static final SqlError NO_LEADER = SqlError.withHint(
             SqlState.CANNOT_CONNECT_NOW,
             "no leader with a majority was available in time; nothing was done",

@@ -157,10 +157,13 @@ final class Execution {
             return;
         }
         Duration left = state.statementTimeout().minusNanos(System.nanoTime() - arrivalNanos);
-        statementTimer = Stages.schedule(session.loop(), left, () -> session.handle(() -> {
-            cancellation = Errors.STATEMENT_TIMEOUT;
-            cancel();
-        }));
+        statementTimer = Stages.schedule(
+                session.loop(),
+                left,
+                () -> session.handle(() -> {
+                    cancellation = Errors.STATEMENT_TIMEOUT;
+                    cancel();
+                }));
     }
 
     /** Returns false if the block must stay rolled back. */
@@ -320,7 +323,7 @@ final class Execution {
                 && !isInBlock()
                 && RequestRouter.isKeyable(request, effects)
                 && (state.footprintAtPrimary(request.executed()).mayHideWrite()
- || (effects.has(Kind.READ) && request.isOneTransaction() && !state.knowsCodeAt(target)));
+                        || (effects.has(Kind.READ) && request.isOneTransaction() && !state.knowsCodeAt(target)));
     }
 
     // ---- while it runs

@@ -333,8 +333,9 @@ final class Preparation {
 
     /** A query must not repeat the write of a function. No request may skip the changes that a lost attempt has taken from a slot. */
     private Future<Boolean> mayHaveHadEffect(Route.Run run, Target target) {
-        Future<Boolean> mayHaveWritten =
-                recovery.mayQueryHaveWritten() ? state.readCode(target).compose(_ -> mayWriteUnnoticed(run, target)) : Future.succeededFuture(false);
+        Future<Boolean> mayHaveWritten = recovery.mayQueryHaveWritten()
+                ? state.readCode(target).compose(_ -> mayWriteUnnoticed(run, target))
+                : Future.succeededFuture(false);
         return mayHaveWritten.compose(wrote -> wrote || run.site() != Site.LEADER
                 ? mayHaveWritten
                 : state.mayConsumeChanges(target, request.executed(), callLimit(run)));
@@ -342,7 +343,9 @@ final class Preparation {
 
     /** Any other write fails in the repetition, because that is READ ONLY. */
     private Future<Boolean> mayWriteUnnoticed(Route.Run run, Target target) {
-        Footprint footprint = run.site() == Site.LEADER ? state.footprintAtPrimary(request.executed()) : state.footprintAtStandby(request.executed());
+        Footprint footprint = run.site() == Site.LEADER
+                ? state.footprintAtPrimary(request.executed())
+                : state.footprintAtStandby(request.executed());
         Set<Trait> reached = footprint.traits();
         return reached.contains(Trait.CATCHES_REFUSAL)
                         || reached.contains(Trait.MESSAGE)

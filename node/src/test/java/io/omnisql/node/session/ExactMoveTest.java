@@ -135,7 +135,8 @@ class ExactMoveTest {
     @ValueSource(strings = {"SELECT 1", "SELECT show_limit()"})
     void floatingPointSettingKeepsItsDigits(String first) throws IOException {
         WireClient client = fixture.open();
-        client.run(first, "SET pg_trgm.similarity_threshold = 0.6666666", "SELECT show_limit()", "SET work_mem = '5MB'");
+        client.run(
+                first, "SET pg_trgm.similarity_threshold = 0.6666666", "SELECT show_limit()", "SET work_mem = '5MB'");
 
         fixture.cluster.beginTerm();
 
@@ -196,7 +197,8 @@ class ExactMoveTest {
 
         fixture.cluster.beginTerm();
         until(() -> !client.isSilentFor(Duration.ofMillis(50))
-                || fixture.direct("SELECT count(*) FROM pg_locks WHERE NOT granted").equals("2"));
+                || fixture.direct("SELECT count(*) FROM pg_locks WHERE NOT granted")
+                        .equals("2"));
         fixture.direct("SELECT pg_advisory_unlock_all()");
 
         assertThat(client.answer()).startsWith("E[40003");

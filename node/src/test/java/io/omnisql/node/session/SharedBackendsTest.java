@@ -87,7 +87,7 @@ class SharedBackendsTest {
                 "CREATE FUNCTION planned_tenant() RETURNS text LANGUAGE plpgsql AS $$BEGIN RETURN (SELECT folded_tenant() FROM pg_am LIMIT 1); END$$",
                 "CREATE FUNCTION hidden(text) RETURNS void LANGUAGE plpgsql AS $$BEGIN EXECUTE $1; END$$",
                 "CREATE FUNCTION add_row() RETURNS void LANGUAGE sql AS 'INSERT INTO t DEFAULT VALUES'",
-                "CREATE FUNCTION own_process() RETURNS int LANGUAGE sql AS 'SELECT pg_backend_pid()'",
+                "CREATE VIEW own_process AS SELECT pg_backend_pid()",
                 "CREATE FUNCTION folded_time() RETURNS timestamptz IMMUTABLE LANGUAGE sql AS 'SELECT clock_timestamp()'",
                 "CREATE FUNCTION planned_time() RETURNS timestamptz LANGUAGE plpgsql AS 'BEGIN RETURN folded_time(); END'",
                 "CREATE FUNCTION first_time() RETURNS timestamptz LANGUAGE plpgsql AS $$BEGIN RETURN 'now'::timestamptz; END$$",
@@ -1245,7 +1245,7 @@ class SharedBackendsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SELECT pg_backend_pid()", "SELECT own_process()"})
+    @ValueSource(strings = {"SELECT pg_backend_pid()", "TABLE own_process"})
     void processIdThatAClientHasAskedForNeverBelongsToAnother(String question) throws IOException {
         WireClient other = open(LEADER);
         String process = open(LEADER).value(question);

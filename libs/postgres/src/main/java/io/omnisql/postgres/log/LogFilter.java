@@ -1,8 +1,8 @@
 package io.omnisql.postgres.log;
 
-import io.omnisql.postgres.sql.OwnStatements;
 import io.omnisql.postgres.log.LogMessage.Part;
 import io.omnisql.postgres.protocol.WrongGroup;
+import io.omnisql.postgres.sql.OwnStatements;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -189,8 +189,7 @@ public final class Classifier {
             words.add(DDL);
         }
         Footprint footprint = Footprint.NONE;
-        boolean isWrite =
-                clauses.contains(Clause.CHANGES_ROWS) || (kind != Kind.READ && !head(0).equals("create"));
+        boolean isWrite = clauses.contains(Clause.CHANGES_ROWS) || (kind != Kind.READ && !head(0).equals("create"));
         if (isWrite && traits.contains(Trait.PROCESS_ID)) {
             words.add(Words.code(PROCESS_ID) | Words.CALLED);
         }

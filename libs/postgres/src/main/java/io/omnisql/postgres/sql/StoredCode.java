@@ -139,7 +139,8 @@ public final class StoredCode {
 
     private void add(int word, Footprint more, Deque<Integer> changed) {
         boolean storesProcessId = (word & Words.WRITTEN) != 0 && more.traits().contains(Trait.PROCESS_ID);
-        Footprint both = behind(word).with(more).with(storesProcessId ? Footprint.of(Reason.PROCESS_ID) : Footprint.NONE);
+        Footprint both =
+                behind(word).with(more).with(storesProcessId ? Footprint.of(Reason.PROCESS_ID) : Footprint.NONE);
         if (!both.equals(behind(word))) {
             byWord.put(word, both);
             changed.add(word);

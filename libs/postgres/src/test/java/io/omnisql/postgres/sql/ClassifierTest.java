@@ -36,7 +36,7 @@ class ClassifierTest {
             WITH gone AS (DELETE FROM t RETURNING 1) TABLE gone          | WRITE          |
             WITH a AS (SELECT 1) INSERT INTO t TABLE a                   | WRITE          |
             SELECT pg_notify('a', 'b')                                   | WRITE          |
-            SELECT 1 INTO TEMP t                                         | OTHER          | RESOURCES
+            SELECT 1 INTO TEMP t                                         | OTHER          | RESOURCES CREATES
             SELECT pg_catalog."nextval" ('s')                            | READ           | SEQUENCE
             SELECT pg_logical_slot_peek_changes('s', NULL, NULL)         | READ           | SEQUENCE SLOT
             SELECT pg_try_advisory_xact_lock(1)                          | READ           | ADVISORY_LOCK
@@ -66,8 +66,8 @@ class ClassifierTest {
             SET SESSION OmniSQL.timeout = 5                              | SET            | OWN_SETTINGS
             RESET ALL                                                    | SET            | RESETS
             DISCARD ALL                                                  | SESSION        | RESETS RELEASES
-            CREATE TABLE pg_temp.t ()                                    | OTHER          | RESOURCES
-            CREATE TABLE weather (temp int)                              | OTHER          |
+            CREATE TABLE pg_temp.t ()                                    | OTHER          | RESOURCES CREATES
+            CREATE TABLE weather (temp int)                              | OTHER          | CREATES
             LISTEN news                                                  | OTHER          | RESOURCES
             DO $$ BEGIN COMMIT; END $$                                   | OTHER          | SETTINGS OPAQUE
             FROBNICATE                                                   | OTHER          |

@@ -54,8 +54,7 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
                 defaults.put(name, Messages.text(report, Frames.HEADER_BYTES + name.length() + 1));
             }
         }
-        defaults.keySet()
-                .removeAll(Set.of(ROLE_ID, DATABASE_ID, SessionProbe.AUTHORIZATION));
+        defaults.keySet().removeAll(Set.of(ROLE_ID, DATABASE_ID, SessionProbe.AUTHORIZATION));
         SessionProbe.TIMERS.forEach(defaults::remove);
         // A switch to read-only must show in the next backend; see isReadOnly.
         defaults.remove(SessionProbe.READ_ONLY, "off");

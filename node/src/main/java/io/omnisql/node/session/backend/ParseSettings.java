@@ -35,7 +35,13 @@ public final class ParseSettings {
 
     /** How SET and RESET name the reported ones. */
     private static final Set<String> REPORTED_WORDS = Set.of(
-            "client_encoding", "names", "standard_conforming_strings", "datestyle", "intervalstyle", "timezone", "time");
+            "client_encoding",
+            "names",
+            "standard_conforming_strings",
+            "datestyle",
+            "intervalstyle",
+            "timezone",
+            "time");
 
     /** By their names, the statements that the request has prepared after another has run, whose effects a report may yet show. */
     private final Map<String, Prepared> afterStatement = new HashMap<>();

@@ -124,7 +124,11 @@ final class PendingChanges {
 
     /** Whether a statement, or code that it has reached, names a change of the session. */
     boolean isKnown() {
-        return has(Trait.SETTINGS) || has(Trait.OWN_SETTINGS) || has(Trait.RESETS) || has(Trait.RESOURCES) || has(Trait.CREATES);
+        return has(Trait.SETTINGS)
+                || has(Trait.OWN_SETTINGS)
+                || has(Trait.RESETS)
+                || has(Trait.RESOURCES)
+                || has(Trait.CREATES);
     }
 
     /** Whether only PostgreSQL can tell if the session has got state that cannot be copied. */

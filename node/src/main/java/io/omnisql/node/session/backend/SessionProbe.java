@@ -1,10 +1,10 @@
 package io.omnisql.node.session.backend;
 
-import java.util.HashSet;
 import io.omnisql.postgres.login.ClientSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,7 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param hasResources whether the session has state that cannot be copied; known only if it was asked for
  */
 record SessionProbe(
-        Map<String, String> basics, Map<String, String> changed, Set<String> reals, Map<String, String> roleIds, boolean needsPrivileges, boolean hasResources) {
+        Map<String, String> basics,
+        Map<String, String> changed,
+        Set<String> reals,
+        Map<String, String> roleIds,
+        boolean needsPrivileges,
+        boolean hasResources) {
     static final String ROLE = "role";
     static final String AUTHORIZATION = "session_authorization";
     static final String READ_ONLY = "default_transaction_read_only";
@@ -44,8 +49,9 @@ record SessionProbe(
                     ClientSettings.NAMES.stream(), Stream.of(ClientSettings.APPLIED_INDEX, ClientSettings.PINNED))
             .map(name -> ClientSettings.PREFIX + name)
             .toList();
-    private static final List<String> BUILT_IN =
-            Stream.concat(Stream.of(AUTHORIZATION, ROLE, READ_ONLY, ISOLATION, COMMIT_MODE), TIMERS.stream()).toList();
+    private static final List<String> BUILT_IN = Stream.concat(
+                    Stream.of(AUTHORIZATION, ROLE, READ_ONLY, ISOLATION, COMMIT_MODE), TIMERS.stream())
+            .toList();
     private static final List<String> BASICS =
             Stream.concat(OWN.stream(), BUILT_IN.stream()).toList();
 

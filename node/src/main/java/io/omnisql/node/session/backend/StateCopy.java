@@ -1,12 +1,12 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.postgres.sql.OwnStatements;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.sql.OwnStatements;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -44,8 +44,9 @@ final class StateCopy {
 
     /** A request must not wait for a lock on a table that only another statement of its session names. The log omits the refusals. */
     private static final Buffer WITHOUT_WAITING = Script.readCommitted()
-            .add("SELECT pg_catalog.set_config('lock_timeout', '1ms', true), pg_catalog.set_config('application_name', '%s', true)"
-                    .formatted(OwnStatements.COPYING))
+            .add(
+                    "SELECT pg_catalog.set_config('lock_timeout', '1ms', true), pg_catalog.set_config('application_name', '%s', true)"
+                            .formatted(OwnStatements.COPYING))
             .closed();
 
     private static final String SAVEPOINT = "SAVEPOINT \"omnisql:node\"";

@@ -56,10 +56,8 @@ final class Traces {
     void add(PendingChanges changes) {
         hasShownProcessId |= changes.has(Trait.PROCESS_ID);
         readsSequences |= changes.has(Trait.LAST_VALUE);
-        isPrivate |= hasShownProcessId
-                || changes.pin() != null
-                || changes.mayHaveResources()
-                || changes.has(Trait.COMPILED);
+        isPrivate |=
+                hasShownProcessId || changes.pin() != null || changes.mayHaveResources() || changes.has(Trait.COMPILED);
         hasChangedSettings |= changes.isKnown();
         hasPlannedFunctions |= changes.has(Trait.PLANNED);
         changes.localSettings().forEach(name -> addSetting(name, null));

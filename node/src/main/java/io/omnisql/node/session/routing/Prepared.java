@@ -1,17 +1,17 @@
 package io.omnisql.node.session.routing;
 
-import java.util.List;
-import java.util.Map;
-import java.util.UUID;
-import java.nio.charset.StandardCharsets;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.BackendMessage.Column;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.sql.Statement;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** One definition of a prepared statement. Two definitions are equal only if they are the same object. */

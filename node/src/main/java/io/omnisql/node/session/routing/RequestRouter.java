@@ -104,7 +104,9 @@ public final class RequestRouter {
     /** Throws {@link SqlFailure} if a later part of a request, outside a block, may write and has an idempotency key. */
     public static void refuseKeyedWrite(Request laterPart, SessionView session) {
         var executed = new Effects(false, laterPart.executed());
-        if ((executed.mayCommit() || executed.callsRoutines()) && isKeyable(laterPart, executed) && hasKey(laterPart, session)) {
+        if ((executed.mayCommit() || executed.callsRoutines())
+                && isKeyable(laterPart, executed)
+                && hasKey(laterPart, session)) {
             throw new SqlFailure(KEY_NEEDS_WHOLE_REQUEST);
         }
     }
