@@ -795,6 +795,11 @@ spec:
                           \ Each change of the leader then empties them. If missing:\
                           \ they are logged."
                         type: "boolean"
+                      keepLexemes:
+                        description: "Whether a major upgrade may keep the old lexemes\
+                          \ in columns for text search that it cannot compute again.\
+                          \ If missing: it is refused."
+                        type: "boolean"
                       owner:
                         default: "app"
                         description: "First database role. Its password is in the\

@@ -311,7 +311,13 @@ public record OmniSqlClusterSpec(
             @JsonPropertyDescription(
                     "Whether UNLOGGED tables and sequences stay unlogged. Each change of the leader then empties them. If missing: they are logged.")
             @Nullable
-            Boolean allowUnlogged) {
+            Boolean allowUnlogged,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL)
+            @JsonPropertyDescription(
+                    "Whether a major upgrade may keep the old lexemes in columns for text search that it cannot compute again. If missing: it is refused.")
+            @Nullable
+            Boolean keepLexemes) {
         /** Whether at most one field names PostgreSQL's image, for an object with the fields postgresql and images. */
         static final String ONE_IMAGE =
                 "!has(self.postgresql.version) || !self.postgresql.version.contains('.') || !has(self.images.postgres)";

@@ -166,8 +166,12 @@ public final class NodeAdminClient {
     }
 
     /** Asks the leader for a major upgrade. Returns before its checks. */
-    public void upgrade(Access access, int version) throws NodeRefusal {
-        act(access, "upgrade", ACT_TIMEOUT, node -> node.upgrade(UpgradeRequest.to(version)));
+    public void upgrade(Access access, int version, boolean keepsLexemes) throws NodeRefusal {
+        act(
+                access,
+                "upgrade",
+                ACT_TIMEOUT,
+                node -> node.upgrade(UpgradeRequest.to(version).keepingLexemes(keepsLexemes)));
     }
 
     /** Starts to undo a major upgrade, unless that would lose a write. */

@@ -63,7 +63,9 @@ public final class ActionExecutor {
             case Action.RecordUpgrade _ -> {} // The status records it.
             case Action.StartUpgrade start ->
                 admin.upgrade(
-                        access(observation, start.leader()), start.upgrade().to());
+                        access(observation, start.leader()),
+                        start.upgrade().to(),
+                        Boolean.TRUE.equals(cluster.getSpec().postgresql().keepLexemes()));
             case Action.RollBackUpgrade back -> admin.rollBackUpgrade(access(observation, back.via()));
             case Action.FinishUpgrade finish -> admin.finishUpgrade(access(observation, finish.via()));
             case Action.Retire retire -> admin.retire(access(observation, retire.pod()));
