@@ -18,7 +18,7 @@ WHAT
   lint         format, style and static analysis of the Java, TypeScript, shell, Python, Go, Rust and PHP files
   all          lint, java, programs and deployment
   java         all unit and cluster tests
-  programs     applications, tour, compatibility and console
+  programs     applications, tour, drivers with three kills, compatibility and console
   deployment   terraform and helm
   compatibility
                everything that the last release offered is still there
@@ -221,9 +221,10 @@ test_java() {
 }
 
 test_programs() {
-  step "applications, the commands of the documents, compatibility with the last release, and the web console"
+  step "applications, the commands of the documents, drivers, compatibility with the last release, and the web console"
   scripts/build.sh node router cli client # The checks would build at the same time.
-  side_by_side scripts/check-applications.sh scripts/tour.sh scripts/check-compatibility.py "scripts/check-console.sh test"
+  side_by_side scripts/check-applications.sh scripts/tour.sh "scripts/check-drivers.sh --kills 3" scripts/check-compatibility.py \
+    "scripts/check-console.sh test"
 }
 
 test_deployment() {
