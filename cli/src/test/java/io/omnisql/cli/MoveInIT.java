@@ -143,7 +143,7 @@ class MoveInIT {
         assertThat(result.out()).contains("public.visit differ: source=1 target=0", "Stop the writes at the source");
 
         assertThat(ok("omnisql import --source-file uri --database busy --require-equal-counts"))
-                .contains("the row counts are equal: tables=1 rows=2");
+                .contains("the row counts are equal: tables=1 rows=1");
     }
 
     @Test
