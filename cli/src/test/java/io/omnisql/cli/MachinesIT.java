@@ -82,7 +82,7 @@ class MachinesIT {
         String before = ok(1, state).out();
 
         refused(3, used, "has been used");
-        refused(3, expiring.path("command").asText(), "has expired");
+        refused(3, expiring.path("command").asText() + OPTIONS, "has expired");
         refused(3, valid.replaceFirst("\\.\\p{XDigit}{32}", "." + "0".repeat(32)), "has not issued");
         refused(3, valid.replaceFirst("\\p{XDigit}{64}", "0".repeat(64)), "another certificate authority");
         refused(3, valid + " --replace 9", "no member has the id 9");
