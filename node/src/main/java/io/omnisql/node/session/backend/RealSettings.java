@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps all digits of the floating-point settings of extensions, such as the threshold of pg_trgm. PostgreSQL shows only six, so a copy
@@ -25,7 +24,7 @@ final class RealSettings {
     /** A SET has succeeded. */
     void completed(Statement set) {
         String value = set.value();
-        if (set.name().contains(".") && isNumber(value) && given.size() < NAMES_MAX) {
+        if (value != null && set.name().contains(".") && isNumber(value) && given.size() < NAMES_MAX) {
             given.put(set.name(), value);
         }
     }
@@ -33,10 +32,10 @@ final class RealSettings {
     /**
      * The full text of a setting that a survey has shown; empty if a function has set it.
      *
-     * @param before its text at the last survey
+     * @param before its text at the last survey; empty if it had none
      */
-    Optional<String> exact(String name, String shown, @Nullable String before) {
-        return Stream.of(given.get(name), before)
+    Optional<String> exact(String name, String shown, String before) {
+        return Stream.of(given.getOrDefault(name, ""), before)
                 .filter(text -> isNumber(text) && isNumber(shown))
                 .filter(text -> new BigDecimal(text).round(SHOWN).compareTo(new BigDecimal(shown)) == 0)
                 .findFirst();
@@ -46,7 +45,7 @@ final class RealSettings {
         given.clear();
     }
 
-    private static boolean isNumber(@Nullable String text) {
-        return text != null && NUMBER.matcher(text).matches();
+    private static boolean isNumber(String text) {
+        return NUMBER.matcher(text).matches();
     }
 }

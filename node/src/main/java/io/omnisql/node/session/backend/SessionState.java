@@ -876,7 +876,7 @@ public final class SessionState {
         });
         for (String name : survey.reals()) {
             realSettings
-                    .exact(name, Objects.requireNonNull(now.get(name)), changed.get(name))
+                    .exact(name, Objects.requireNonNull(now.get(name)), changed.getOrDefault(name, ""))
                     .ifPresentOrElse(text -> now.put(name, text), () -> pinFor(new Pin(Pin.Reason.COMPUTED_SETTING)));
         }
         realSettings.clear();
