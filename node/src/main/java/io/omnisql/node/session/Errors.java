@@ -45,6 +45,10 @@ final class Errors {
 
     static final SqlError TOO_MANY_CLIENTS =
             SqlError.of(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
+    static final SqlError PINNED_TO_RESERVE = SqlError.withHint(
+            SqlState.TOO_MANY_CONNECTIONS,
+            "terminating connection: the session would keep a backend that is reserved for ending other sessions",
+            "Take locks in a statement of their own.");
     static final SqlError DISPLACED = SqlError.withHint(
             SqlState.TOO_MANY_CONNECTIONS,
             "too many connections to this node are waiting for authentication",

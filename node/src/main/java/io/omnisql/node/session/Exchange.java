@@ -262,8 +262,16 @@ final class Exchange {
             name = Messages.text(lastBind, Frames.HEADER_BYTES + name.length() + 1);
         }
         Prepared statement = state.statements().all().get(RequestReader.truncated(name));
-        if (statement != null) {
-            statement.described(description.bytes());
+        if (statement == null) {
+            return;
+        }
+        statement.described(description.bytes());
+        if (statement.statement().kind() == Kind.EXECUTE && description.type() != 't') {
+            Prepared executed =
+                    state.statements().all().get(statement.statement().name());
+            if (executed != null) {
+                executed.described(description.bytes());
+            }
         }
     }
 

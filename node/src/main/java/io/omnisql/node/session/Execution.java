@@ -137,6 +137,8 @@ final class Execution {
             cancelled();
         } else if (transaction instanceof Transaction.Lost && !BlockEnd.comesFirst(request, Kind.ROLLBACK)) {
             failInLostBlock();
+        } else if (transaction instanceof Transaction.Lost(char status) && status == 'T' && effects.has(Trait.CHAIN)) {
+            endSession(Errors.ROLLED_BACK); // Only the lost server knew the modes that the next block must have.
         } else {
             Target block = transaction instanceof Transaction.Block open ? open.target() : null;
             var _ = preparation.start(block).onSuccess(this::prepared);

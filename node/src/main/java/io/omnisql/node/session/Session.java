@@ -354,6 +354,8 @@ final class Session implements Link.Listener, Target.Owner {
             close();
         } else if (between != null && state.isStateLost()) {
             end(Errors.SETTINGS_LOST);
+        } else if (between != null && borrower.keepsLentPlace()) {
+            end(Errors.PINNED_TO_RESERVE);
         } else if (between != null && shared.registry().isStopping()) {
             end(Errors.STOPPED);
         } else if (between instanceof Transaction.None

@@ -119,6 +119,48 @@ class ExactMoveTest {
         assertThat(run(client)).startsWith("E[0A000");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SET LOCAL TimeZone = 'Asia/Tokyo'; PREPARE s AS SELECT extract(epoch FROM timestamptz '2030-01-01')",
+                "SET TIME ZONE 9; PREPARE s AS SELECT extract(epoch FROM timestamptz '2030-01-01'); SET TIME ZONE 1",
+                "PREPARE s AS SELECT date '01/02/2030' - date '2030-01-01'; SET DateStyle = DMY",
+                "SELECT set_config('DateStyle', 'DMY', true); PREPARE s AS SELECT 1"
+            })
+    void statementMovesAlthoughItsRequestHasChangedASetting(String sql) throws IOException {
+        WireClient client = fixture.open();
+        client.run(sql);
+        String before = run(client);
+
+        fixture.cluster.beginTerm();
+
+        assertThat(run(client)).contains("D[").isEqualTo(before);
+    }
+
+    @Test
+    void parametersKeepTheTypesOfTheFirstSearchPath() throws IOException {
+        WireClient client = fixture.open();
+        client.run("CREATE SCHEMA whole CREATE TABLE price (v int)", "CREATE SCHEMA exact CREATE TABLE price (v real)");
+        client.run("SET search_path = whole", "PREPARE s AS INSERT INTO price VALUES ($1)", "SET search_path = exact");
+
+        fixture.cluster.beginTerm();
+        client.run("EXECUTE s (1.6)");
+
+        assertThat(client.value("TABLE exact.price")).isEqualTo("2");
+    }
+
+    @Test
+    void preparedExecuteFailsIfTheColumnsOfItsStatementHaveChanged() throws IOException, SQLException {
+        WireClient client = fixture.open();
+        client.run("CREATE TABLE pair (a int, b int)", "PREPARE p AS TABLE pair");
+        client.exchange(new Parse("s", "EXECUTE p", List.of()), new Describe(Target.STATEMENT, "s"), SYNC);
+
+        fixture.change("ALTER TABLE pair DROP a, ADD a int");
+        fixture.cluster.beginTerm();
+
+        assertThat(run(client)).startsWith("E[0A000");
+    }
+
     @Test
     void roleStaysTheSameAlthoughItsNameHasPassedOn() throws IOException, SQLException {
         fixture.change("CREATE ROLE live ROLE app", "CREATE ROLE successor ROLE app");
@@ -155,6 +197,7 @@ class ExactMoveTest {
             INSERT INTO account VALUES (pg_backend_pid())           | process_id
             INSERT INTO context DEFAULT VALUES                      | process_id
             SELECT enter(pg_backend_pid())                          | process_id
+            SELECT set_config('app.pid', pg_backend_pid()::text, false) | process_id
             SELECT set_limit(0.6666666)                             | computed_setting
             """)
     void sessionEndsWithStateThatNoWordOfItsStatementsShows(String sql, String reason) throws IOException {

@@ -95,6 +95,27 @@ class LostRequestTest {
     }
 
     @Test
+    void lostBlockIsNotChainedToOneWithOtherModes() throws IOException {
+        WireClient client = fixture.open();
+        client.run("BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY", "TABLE t");
+        fixture.cluster.beginTerm();
+
+        assertThat(client.query("ROLLBACK AND CHAIN")).startsWith("E[40001").endsWith("] closed");
+    }
+
+    @Test
+    void refusedParseDropsTheUnnamedStatement() throws IOException {
+        WireClient client = fixture.open(SHORT_WAIT);
+        client.prepared("SELECT 'old'");
+        fixture.cluster.endTerm();
+        assertThat(client.prepared("SELECT 'new'")).startsWith("E[57P03");
+
+        fixture.cluster.beginTerm();
+
+        until(() -> client.exchange(bind(""), EXECUTE, SYNC).startsWith("E[26000"));
+    }
+
+    @Test
     void freeingStatementsNeedsNoServer() throws IOException {
         WireClient client = fixture.open(SessionFixture.LEADER);
         client.exchange(PREPARE, SYNC);

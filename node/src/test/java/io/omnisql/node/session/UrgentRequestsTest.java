@@ -61,6 +61,18 @@ class UrgentRequestsTest {
     }
 
     @Test
+    void sessionThatWouldKeepAReservedBackendEnds() throws IOException {
+        try (WireClient locker = cluster.open(1, SHORT_WAIT);
+                WireClient holder = cluster.open(1)) {
+            holder.run("BEGIN");
+
+            locker.run("SELECT pg_try_advisory_lock(1), count(*) FROM pg_prepared_xacts");
+
+            assertThat(locker.answer()).startsWith("E[53300").endsWith("closed");
+        }
+    }
+
+    @Test
     void sessionThatHasTheOnlyBackendCanBeTerminated() throws IOException {
         try (WireClient other = cluster.open(1, SHORT_WAIT);
                 WireClient holder = cluster.open(1)) {

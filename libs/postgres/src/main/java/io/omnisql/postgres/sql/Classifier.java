@@ -190,8 +190,8 @@ public final class Classifier {
         }
         Footprint footprint = Footprint.NONE;
         boolean isWrite = clauses.contains(Clause.CHANGES_ROWS) || (kind != Kind.READ && !head(0).equals("create"));
-        if (isWrite && traits.contains(Trait.PROCESS_ID)) {
-            words.add(Words.code(PROCESS_ID) | Words.CALLED);
+        if (traits.contains(Trait.PROCESS_ID) && (isWrite || traits.contains(Trait.SETTINGS))) {
+            words.add(Words.code(PROCESS_ID) | Words.CALLED | Words.WRITTEN);
         }
         Words all = words.take(isWrite);
         if (traits.contains(Trait.SETTINGS) || clauses.contains(Clause.UNUSUAL)) {

@@ -159,6 +159,12 @@ public final class Borrower {
                 || leases.values().stream().anyMatch(lease -> lease.admitted().mayShare());
     }
 
+    /** Whether an urgent request has pinned the session to a place that others may need as urgently. */
+    public boolean keepsLentPlace() {
+        Lease lease = leases.get(Site.LEADER);
+        return lease != null && lease.isLent() && state.pinAt(lease.target()) != null;
+    }
+
     /** Whether {@link #stopWaiting} can end the last {@link #open}. */
     public boolean isWaiting() {
         return request != null && !request.isOver();

@@ -612,11 +612,11 @@ public final class SessionState {
         }
     }
 
-    /** The node has failed this request itself. A driver forgets the statements that it has closed, and may use their names again. */
+    /** The node has failed this request itself. It still drops the statements that it closes, and the unnamed one that it was to replace. */
     public void closedWithoutTarget(Request request) {
         for (Message message : request.messages()) {
             String name = message.name();
-            if (message.type() == 'C' && name != null) {
+            if (name != null && (message.type() == 'C' || (message.type() == 'P' && name.isEmpty()))) {
                 statements.set(name, null);
                 hasLastAllStatements = false;
             }

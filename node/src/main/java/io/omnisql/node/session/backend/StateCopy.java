@@ -148,10 +148,12 @@ final class StateCopy {
         Buffer messages = Buffer.buffer().appendBuffer(closes);
         if (!missing.isEmpty()) {
             messages.appendBuffer(WITHOUT_WAITING);
-            Map<String, String> inEffect = ParseSettings.of(target.reports(), target.settings());
+            Map<String, String> ofBackend = ParseSettings.of(target.reports(), target.settings());
+            Map<String, String> inEffect = ofBackend;
             for (Definition definition : missing) {
-                inEffect = addSettings(messages, inEffect, definition.prepared);
-                messages.appendBuffer(definition.messages);
+                Map<String, String> wanted = ParseSettings.forCopy(definition.prepared, ofBackend);
+                messages.appendBuffer(changing(inEffect, wanted)).appendBuffer(definition.messages);
+                inEffect = wanted;
             }
         }
         return target.call(messages.appendBuffer(FrontendMessage.SYNC), 1, limit)
@@ -177,7 +179,8 @@ final class StateCopy {
         if (isInBlock) {
             messages.appendBuffer(new Script().add(SAVEPOINT).closed());
         }
-        var _ = addSettings(messages, ParseSettings.of(target.reports(), target.settings()), prepared);
+        Map<String, String> ofBackend = ParseSettings.of(target.reports(), target.settings());
+        messages.appendBuffer(changing(ofBackend, ParseSettings.forCopy(prepared, ofBackend)));
         return target.call(messages.appendBuffer(defining).appendBuffer(FrontendMessage.SYNC))
                 .compose(answer -> {
                     Buffer rest =
@@ -202,18 +205,18 @@ final class StateCopy {
         return target.call(messages.appendBuffer(FrontendMessage.SYNC), 1, limit);
     }
 
-    /** Appends the messages that change settings until the end of the transaction, to those of the statement's first preparation. */
-    private static Map<String, String> addSettings(Buffer messages, Map<String, String> inEffect, Prepared prepared) {
-        Map<String, String> wanted = prepared.settings();
-        if (wanted == null || wanted.isEmpty() || wanted.equals(inEffect)) {
-            return inEffect;
+    /** The messages that change settings until the end of the transaction. */
+    private static Buffer changing(Map<String, String> inEffect, Map<String, String> wanted) {
+        if (wanted.equals(inEffect)) {
+            return Buffer.buffer(0);
         }
         Script script = new Script().prepareOwn(SET_LOCAL, List.of());
-        ParseSettings.NAMES.stream()
-                .filter(name -> !Objects.equals(wanted.get(name), inEffect.get(name)))
-                .forEach(name -> set(script, name, wanted.get(name)));
-        messages.appendBuffer(script.closed());
-        return wanted;
+        wanted.forEach((name, value) -> {
+            if (!value.equals(inEffect.get(name))) {
+                set(script, name, value.equals(ParseSettings.INITIAL) ? null : value);
+            }
+        });
+        return script.closed();
     }
 
     private static @Nullable Buffer defining(String name, Prepared prepared) {
@@ -221,7 +224,7 @@ final class StateCopy {
         Buffer messages = sql == null
                 ? prepared.parseForCopy()
                 : new Script().prepare(sql, List.of()).execute(List.of()).closed();
-        return messages == null || prepared.settings() == null
+        return messages == null || (prepared.settings() == null && prepared.mayHaveConstants())
                 ? null
                 : Buffer.buffer()
                         .appendBuffer(messages)

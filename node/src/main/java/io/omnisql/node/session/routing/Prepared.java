@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One definition of a prepared statement. Two definitions are equal only if they are the same object. */
@@ -20,6 +21,10 @@ public final class Prepared {
     public static final Prepared OBSOLETE = new Prepared(Statement.UNKNOWN, null, null);
 
     private static final int OVERHEAD_BYTES = 512;
+
+    /** A quote, a dollar quote, a character outside ASCII, or a comparison with NULL. */
+    private static final Pattern CONSTANT =
+            Pattern.compile("'|[$](?!\\d)|[^\\x00-\\x7f]|=\\s*+null|null\\s*+=", Pattern.CASE_INSENSITIVE);
 
     private final Statement statement;
     private final @Nullable Buffer parse;
@@ -34,6 +39,7 @@ public final class Prepared {
     private @Nullable UUID labels;
 
     private @Nullable Map<String, String> settings = Map.of();
+    private @Nullable String searchPath;
     private boolean isInspected;
 
     private Prepared(Statement statement, @Nullable Buffer parse, @Nullable String sql) {
@@ -68,14 +74,38 @@ public final class Prepared {
         return sql;
     }
 
-    /** The settings under which PostgreSQL has read its text; null if they are unknown, so that no copy is possible. */
+    /** The settings under which PostgreSQL has read its constants; null if they are unknown. */
     public @Nullable Map<String, String> settings() {
         return settings;
     }
 
-    /** Sets the {@link #settings}. */
-    public void parsedUnder(@Nullable Map<String, String> values) {
+    /** The search path under which PostgreSQL has found the types of its parameters; null if it is unknown. */
+    public @Nullable String searchPath() {
+        return searchPath;
+    }
+
+    /** Sets the {@link #settings} and the {@link #searchPath}. */
+    public void parsedUnder(@Nullable Map<String, String> values, @Nullable String path) {
         settings = values;
+        searchPath = path;
+    }
+
+    /** Whether its text may have something whose meaning depends on the {@link #settings}. */
+    public boolean mayHaveConstants() {
+        return CONSTANT.matcher(text()).find();
+    }
+
+    /** Whether it may have parameters whose types another backend must find by itself. */
+    public boolean mayInferParameters() {
+        return parameters == null && text().contains("$");
+    }
+
+    private String text() {
+        if (parse == null) {
+            return Objects.requireNonNullElse(sql, "");
+        }
+        int nameBytes = Messages.text(parse, Frames.HEADER_BYTES).length() + 1;
+        return Messages.text(parse, Frames.HEADER_BYTES + nameBytes);
     }
 
     /** Whether a backend that has this statement need not prepare the other. */
@@ -86,6 +116,7 @@ public final class Prepared {
                 && Objects.equals(sql, other.sql)
                 && settings != null
                 && settings.equals(other.settings)
+                && Objects.equals(searchPath, other.searchPath)
                 && Objects.equals(parameters, other.parameters)
                 && Objects.equals(labels, other.labels)
                 && Arrays.equals(columns, other.columns);
