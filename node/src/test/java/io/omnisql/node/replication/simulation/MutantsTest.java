@@ -150,8 +150,8 @@ class MutantsTest {
                 new Mutant(
                         "a planned handover does not shut the primary down",
                         "role/RoleMachine",
-                        "database.shutDown();",
-                        ""),
+                        "= database.shutDown();",
+                        "= true;"),
                 new Mutant(
                         "a node does not notice that its PostgreSQL has failed",
                         "role/RoleMachine",
