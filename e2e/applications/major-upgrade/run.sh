@@ -55,10 +55,10 @@ manual() {
 }
 
 # contents DATABASE: all definitions, rows, large objects and values of sequences. The order of rows may differ. Each version prints the query of a view
-# in its own way, so its result is compared instead.
+# in its own way, so its result is compared instead. The cluster logs unlogged tables.
 contents() {
   { pg_dump --no-publications --no-subscriptions "$1" && sql "$1" -c 'TABLE revenue'; } |
-    sed -E '/^CREATE .*VIEW /,/;$/d; /^$|^--|^\\(un)?restrict /d' | LC_ALL=C sort
+    sed -E '/^CREATE .*VIEW /,/;$/d; /^$|^--|^\\(un)?restrict /d; s/^CREATE UNLOGGED /CREATE /' | LC_ALL=C sort
 }
 
 # upgrade OLD NEW
