@@ -212,11 +212,12 @@ final class RequestRecovery {
     private Future<Verdict> askLog(WatchedWrite write, Exchange lost, Loss loss) {
         Future<Outcome> logged = Stages.onLoop(session.loop(), write.outcome());
         return Stages.within(session.loop(), watchTimeout, logged, new Outcome.Unknown())
-                .map(outcome -> switch (outcome) {
+                .compose(outcome -> switch (outcome) {
                     case Outcome.Committed(ByteBuffer result, long index) ->
-                        committed(lost, answer(result, loss), index);
-                    case Outcome.RolledBack() -> rolledBack(lost);
-                    case Outcome.Unknown() -> new Fail(Errors.UNKNOWN_OUTCOME);
+                        CommitConfirmation.await(session.loop(), lost.target().server(), watchTimeout)
+                                .map(committed(lost, answer(result, loss), index));
+                    case Outcome.RolledBack() -> Future.succeededFuture(rolledBack(lost));
+                    case Outcome.Unknown() -> fail(Errors.UNKNOWN_OUTCOME);
                 });
     }
 

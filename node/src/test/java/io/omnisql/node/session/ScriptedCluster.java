@@ -71,6 +71,9 @@ final class ScriptedCluster implements AutoCloseable {
     /** Counts for the sessions that begin later. */
     volatile boolean hasTablespaces;
 
+    /** Whether the follower can open new connections to the leader. */
+    volatile boolean isLeaderReachable = true;
+
     volatile boolean isReadReplica;
     volatile CompletableFuture<Void> barrier = completedFuture(null);
     final AtomicInteger barriers = new AtomicInteger();
@@ -93,6 +96,7 @@ final class ScriptedCluster implements AutoCloseable {
 
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
     private final NetClient peers = vertx.createNetClient();
+    private final Set<NetSocket> links = ConcurrentHashMap.newKeySet();
     private final UnixDomainSocketAddress socket;
     private final QueryPool queries;
     private final List<Node> nodes;
@@ -198,6 +202,14 @@ final class ScriptedCluster implements AutoCloseable {
     void beginTermUnnoticed() {
         primary = new ScriptedPrimary(new Term(new NodeId(1), terms.incrementAndGet()));
         changed();
+    }
+
+    /** Closes the follower's connections to the leader, whose term goes on. */
+    void breakLinks() {
+        links.forEach(link -> {
+            var _ = link.close();
+        });
+        links.clear();
     }
 
     /** Replaces the follower's standby. */
@@ -375,7 +387,10 @@ final class ScriptedCluster implements AutoCloseable {
 
         @Override
         public Future<NetSocket> connect(NodeId peer) {
-            return peers.connect(nodes.get((int) peer.value() - 1).peerPort, "127.0.0.1");
+            return isLeaderReachable
+                    ? peers.connect(nodes.get((int) peer.value() - 1).peerPort, "127.0.0.1")
+                            .onSuccess(links::add)
+                    : Future.failedFuture("The link is cut");
         }
 
         @Override

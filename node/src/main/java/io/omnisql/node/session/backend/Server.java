@@ -68,6 +68,19 @@ public sealed interface Server {
                             servers.connect(term.node()), new Control.CancelBackend(term.id(), key).encode());
         }
 
+        /** Completes when the other node's primary shows all decided commits, or has ended. Fails if that node does not say so. */
+        public Future<Void> confirmCommits() {
+            return Sockets.ask(servers.connect(term.node()), new Control.ConfirmCommits(term.id()).encode())
+                    .expecting(hasAnswered -> hasAnswered)
+                    .mapEmpty();
+        }
+
+        /** Whether this node knows the primary of another term. */
+        public boolean hasSuccessor() {
+            Term current = servers.term();
+            return current != null && !current.equals(term);
+        }
+
         /** Whether the primary is this node's own PostgreSQL. */
         public boolean isHere() {
             return term.node().equals(servers.replication().self());

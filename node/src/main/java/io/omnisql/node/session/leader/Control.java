@@ -24,6 +24,12 @@ public sealed interface Control {
     /** Client's node to leader's node, only message: cancels the statement of a PostgreSQL backend. */
     record CancelBackend(long term, CancelKey key) implements Control {}
 
+    /**
+     * Client's node to leader's node, only message. It comes back when the primary of this term shows all decided commits, or has ended.
+     * Release 0.2.0 only closes the connection.
+     */
+    record ConfirmCommits(long term) implements Control {}
+
     /** Gateway to member, first message: opens a session at this run of its standby. */
     record OpenAtStandby(UUID run, Buffer startup) implements Control {}
 
@@ -173,6 +179,7 @@ public sealed interface Control {
                         out.appendByte((byte) 'o').appendLong(term).appendBuffer(startup);
                     case CancelBackend(long term, CancelKey key) ->
                         key.appendTo(out.appendByte((byte) 'b').appendLong(term));
+                    case ConfirmCommits(long term) -> out.appendByte((byte) 'v').appendLong(term);
                     case OpenAtStandby(UUID run, Buffer startup) ->
                         append(out.appendByte((byte) 'O'), run).appendBuffer(startup);
                     case CancelAtStandby(UUID run, CancelKey key) ->
@@ -211,6 +218,7 @@ public sealed interface Control {
         return switch (frame.firstByte()) {
             case 'o' -> new Open(in.getLong(at), in.slice(at + Long.BYTES, in.length()));
             case 'b' -> new CancelBackend(in.getLong(at), CancelKey.at(in, at + Long.BYTES));
+            case 'v' -> new ConfirmCommits(in.getLong(at));
             case 'O' -> new OpenAtStandby(run(in, at), in.slice(at + 2 * Long.BYTES, in.length()));
             case 'B' -> new CancelAtStandby(run(in, at), CancelKey.at(in, at + 2 * Long.BYTES));
             case 'A' -> new Replayed(in.getLong(at), in.getLong(at + Long.BYTES));

@@ -3,8 +3,12 @@ package io.omnisql.node.session.leader;
 import io.omnisql.node.replication.ClientSessions;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.reads.ReadGrant;
+import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Sockets;
+import io.omnisql.node.session.wire.Stages;
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
@@ -13,6 +17,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +36,7 @@ public final class PrimarySessions implements ClientSessions {
     public static final String CHORE = "omnisql-admin";
 
     private static final int CHORES_MAX = 2;
+    private static final Duration CONFIRMATION_MAX = Duration.ofSeconds(5);
 
     private final Semaphore chores = new Semaphore(CHORES_MAX);
     private final Replication replication;
@@ -155,6 +161,16 @@ public final class PrimarySessions implements ClientSessions {
         return current == null
                 ? Future.succeededFuture()
                 : Sockets.sendOnly(sockets.connect(current.primary().socketAddress()), key.request());
+    }
+
+    /** Completes when the primary of this term shows all commits that are decided now, or at once if it has ended. */
+    Future<?> confirmCommits(Context loop, long term) {
+        if (tenure(term) == null) {
+            return Future.succeededFuture();
+        }
+        long deadline = System.nanoTime() + CONFIRMATION_MAX.toNanos();
+        var read = new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, deadline);
+        return Stages.onLoop(loop, replication.awaitRead(read)).expecting(ReadGrant.Local.class::isInstance);
     }
 
     /** Ends the sessions of a term that is over. */

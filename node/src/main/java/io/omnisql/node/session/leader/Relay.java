@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.jboss.logging.Logger;
 
-/** Serves a connection from another node: one session on this node's primary or standby, or one request to cancel. Event loop only. */
+/** Serves a connection from another node: one session on this node's primary or standby, or one short request. Event loop only. */
 public final class Relay implements Link.Listener {
     private static final Logger LOG = Logger.getLogger(Relay.class);
 
@@ -64,6 +64,10 @@ public final class Relay implements Link.Listener {
                 primary.openRelayed(loop, term, startup).onComplete(this::opened);
             case Control.CancelBackend(long term, CancelKey key) ->
                 primary.cancel(term, key).onComplete(done -> peer.close());
+            case Control.ConfirmCommits(long term) ->
+                primary.confirmCommits(loop, term)
+                        .onSuccess(_ -> peer.write(first.encode()))
+                        .onComplete(done -> peer.close());
             case Control.OpenAtStandby(UUID run, Buffer startup) ->
                 standby.open(loop, run, startup).onComplete(this::opened);
             case Control.CancelAtStandby(UUID run, CancelKey key) ->

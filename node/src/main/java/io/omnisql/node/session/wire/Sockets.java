@@ -47,15 +47,24 @@ public final class Sockets implements AutoCloseable {
 
     /** Sends a message that has no answer. Completes when the other side has closed the connection. */
     public static Future<Void> sendOnly(Future<Link> connecting, Buffer message) {
+        return ask(connecting, message).mapEmpty();
+    }
+
+    /** Sends a message. The result tells whether the other side has sent anything before it closed the connection. */
+    public static Future<Boolean> ask(Future<Link> connecting, Buffer message) {
         return connecting.compose(link -> {
-            Promise<Void> closed = Promise.promise();
+            Promise<Boolean> closed = Promise.promise();
             link.listen(new Link.Listener() {
+                private boolean hasAnswered;
+
                 @Override
-                public void received(Buffer bytes) {}
+                public void received(Buffer bytes) {
+                    hasAnswered = true;
+                }
 
                 @Override
                 public void closed() {
-                    closed.complete();
+                    closed.complete(hasAnswered);
                 }
             });
             link.write(message);

@@ -1,0 +1,53 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.session.backend.Server;
+import io.omnisql.node.session.wire.Stages;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+
+/**
+ * The wait between finding a commit in the log and acknowledging it. If only the link has broken, the primary still answers reads, and
+ * shows the commit only when its backend has finished. Event loop only.
+ */
+final class CommitConfirmation {
+    private static final Duration INTERVAL = Duration.ofMillis(20);
+
+    private final Context loop;
+    private final Server.OfTerm primary;
+    private final long deadlineNanos;
+    private final Promise<Void> over = Promise.promise();
+    private boolean isAsking;
+
+    private CommitConfirmation(Context loop, Server.OfTerm primary, Duration limit) {
+        this.loop = loop;
+        this.primary = primary;
+        this.deadlineNanos = System.nanoTime() + limit.toNanos();
+    }
+
+    /**
+     * Completes when the server shows the commits that are decided now, when a later term has begun, or after the limit. Never fails. A
+     * session of this node's own primary is lost only with its backend or its term, so it need not wait.
+     */
+    static Future<Void> await(Context loop, Server server, Duration limit) {
+        if (!(server instanceof Server.OfTerm primary) || primary.isHere()) {
+            return Future.succeededFuture();
+        }
+        var confirmation = new CommitConfirmation(loop, primary, limit);
+        confirmation.check();
+        return confirmation.over.future();
+    }
+
+    private void check() {
+        if (over.future().isComplete() || primary.hasSuccessor() || System.nanoTime() - deadlineNanos >= 0) {
+            over.tryComplete();
+            return;
+        }
+        if (!isAsking) {
+            isAsking = true;
+            var _ = primary.confirmCommits().onComplete(_ -> over.tryComplete(), _ -> isAsking = false);
+        }
+        long _ = Stages.schedule(loop, INTERVAL, this::check);
+    }
+}
