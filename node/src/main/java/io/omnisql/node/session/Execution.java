@@ -429,8 +429,12 @@ final class Execution {
         boolean mayCommit = mayWrite(sent) || (sent.readsOutsideBlock() && reached.contains(Trait.COMMIT_MODE));
         boolean commitsAsynchronously = mayCommit && state.commitsWithoutWaiting();
         boolean usesSequences = sent.has(Trait.SEQUENCE) || reached.contains(Trait.SEQUENCE);
+        // It may advance a sequence, read a slot, or keep its commit from waiting.
+        boolean showsUnknownCode = (mayWrite(sent) || sent.has(Kind.READ) || sent.has(Kind.CURSOR))
+                && state.reachesUnknownCode(part.executed());
         // The commit of a watched write waits, and covers the WAL of its sequences.
-        boolean needsBarrier = usesSlots || (usesSequences && !recovery.isWatching()) || commitsAsynchronously;
+        boolean needsBarrier =
+                usesSlots || (usesSequences && !recovery.isWatching()) || commitsAsynchronously || showsUnknownCode;
         // The commit of a watched or keyed write has its id, and is decided before the answer leaves.
         boolean showsIds = (sent.has(Trait.TRANSACTION_IDS) || reached.contains(Trait.TRANSACTION_IDS))
                 && (run.delivery() == Delivery.PLAIN || !sent.mayCommit());

@@ -385,7 +385,10 @@ final class Preparation {
             return;
         }
         hasReadAhead = true;
-        await(Wait.CALL, state.readCodeAhead(target, callLimit(run)), read -> attempt.complete(new Ready(run, target)));
+        await(
+                Wait.CALL,
+                state.readCodeAhead(target, request.executed(), callLimit(run)),
+                read -> attempt.complete(new Ready(run, target)));
     }
 
     /** BEGIN counts, because the node cannot read within a block. DDL does not, so that a restore does not read at each step. */

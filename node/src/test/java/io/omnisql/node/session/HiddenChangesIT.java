@@ -27,7 +27,8 @@ class HiddenChangesIT {
     void dropCode() throws IOException {
         try (WireClient client = open()) {
             client.run(
-                    "DROP TABLE IF EXISTS visit, copied CASCADE; DROP FUNCTION IF EXISTS \"Enter\", visited CASCADE");
+                    "DROP TABLE IF EXISTS visit, copied CASCADE; DROP FUNCTION IF EXISTS \"Enter\", visited CASCADE",
+                    "SELECT"); // Waits for the standby, so that the node knows of the change.
         }
     }
 

@@ -70,6 +70,27 @@ class PinningTest {
         return cluster.open(2, "omnisql.read_level=local", "app.tenant=a");
     }
 
+    private static void define(String sql) throws SQLException {
+        postgres.execute(sql);
+        cluster.catalogVersion.incrementAndGet();
+    }
+
+    @Test
+    void codeThatWasJustDroppedPinsNoSession() throws IOException, SQLException {
+        try (WireClient client = cluster.open(2)) {
+            define(
+                    "CREATE TABLE audited (n int); CREATE TRIGGER audit AFTER INSERT ON audited EXECUTE FUNCTION audit('SELECT')");
+            client.run("SELECT 1");
+            define("ANALYZE audited"); // A comparison that finds no change puts off the next one.
+            client.run("SELECT 1");
+            define("DROP TRIGGER audit ON audited");
+
+            client.run("INSERT INTO audited VALUES (1)");
+
+            assertThat(client.value(PINNED)).isEqualTo("no");
+        }
+    }
+
     private static void assertMoves(WireClient client, String tenant) {
         assertThat(client.value(PINNED)).isEqualTo("no");
         assertThat(client.value(BACKEND)).isNotEqualTo(client.value(AT_LEADER + BACKEND));

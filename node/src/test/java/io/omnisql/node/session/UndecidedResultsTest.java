@@ -53,6 +53,12 @@ class UndecidedResultsTest {
                 CREATE FUNCTION add_for(single) RETURNS int LANGUAGE sql AS 'SELECT add()';
                 CREATE PROCEDURE batch() LANGUAGE plpgsql AS 'BEGIN PERFORM add(); COMMIT; END';
                 CREATE VIEW reading AS SELECT has_written();
+                CREATE SEQUENCE ticket;
+                CREATE FUNCTION run(head text, tail text) RETURNS text LANGUAGE plpgsql
+                    AS 'DECLARE result text; BEGIN EXECUTE head || tail INTO result; RETURN result; END';
+                CREATE TABLE command (head text, tail text);
+                CREATE FUNCTION obey() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN EXECUTE NEW.head || NEW.tail; RETURN NULL; END';
+                CREATE TRIGGER obey AFTER INSERT ON command FOR EACH ROW EXECUTE FUNCTION obey();
                 CREATE TABLE event (n int);
                 CREATE FUNCTION relax() RETURNS trigger LANGUAGE plpgsql
                     AS $$BEGIN PERFORM set_config('Synchronous_Commit', 'local', true); RETURN NULL; END$$;
@@ -135,6 +141,35 @@ class UndecidedResultsTest {
             cluster.catalogVersion.addAndGet(steps.startsWith("CREATE") ? 1 : 0);
 
             assertLastWaits(client, steps);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT run('SELECT next', 'val(''ticket'')')",
+                "BEGIN -> SELECT run('SELECT next', 'val(''ticket'')')",
+                "BEGIN -> DECLARE c CURSOR FOR SELECT run('SELECT next', 'val(''ticket'')') -> FETCH c",
+                "INSERT INTO command VALUES ('SET LOCAL synchronous_', 'commit = off')",
+                "BEGIN -> INSERT INTO command VALUES ('SET LOCAL synchronous_', 'commit = off') -> SELECT 1 -> COMMIT",
+                "SET omnisql.pinning = off -> INSERT INTO command VALUES ('SET LOCAL synchronous_', 'commit = off')"
+            })
+    void resultsAndCommitsOfUnknownCodeWait(String steps) throws IOException {
+        try (WireClient client = cluster.open(FOLLOWER)) {
+            client.run("SELECT 1");
+
+            assertLastWaits(client, steps);
+        }
+    }
+
+    @Test
+    void unknownCodeDelaysNeitherTheWritesOfItsBlockNorLaterTransactions() throws IOException {
+        try (WireClient client = cluster.open(FOLLOWER)) {
+            client.run("INSERT INTO command VALUES ('SEL', 'ECT')");
+            cluster.barrier = new CompletableFuture<>();
+
+            client.run("BEGIN", "INSERT INTO command VALUES ('SEL', 'ECT')", "TABLE plain", "ROLLBACK");
+            client.run("BEGIN", "INSERT INTO plain VALUES (1)", "COMMIT");
         }
     }
 

@@ -110,23 +110,26 @@ public final class CodeCache {
     /**
      * Reads the code if this node has seen a change of a catalog since the last read. The target learns of another session's change only
      * with its next answer, which is too late for a request that must wait because of its code.
+     *
+     * @param mayPause whether a needless read puts off the next one
      */
-    Future<?> readAhead(Target idle, Duration limit) {
-        return mayBeOutdated(idle)
+    Future<?> readAhead(Target idle, boolean mayPause, Duration limit) {
+        return mayBeOutdated(idle, mayPause)
                 ? Stages.onLoop(idle.loop(), reading)
-                        .compose(done -> mayBeOutdated(idle) ? compare(idle, limit) : Future.succeededFuture(latest()))
+                        .compose(done ->
+                                mayBeOutdated(idle, mayPause) ? compare(idle, limit) : Future.succeededFuture(latest()))
                 : Future.succeededFuture();
     }
 
     /** Whether {@link #readAhead} would ask the target. */
-    boolean mayBeOutdated(Target idle) {
+    boolean mayBeOutdated(Target idle, boolean mayPause) {
         Attempt last = lastAttempt;
         if (last == null) {
             return true;
         }
         long version = nodeVersion(idle);
         return (version != last.nodeVersion || version == Replication.CATALOG_CHANGING)
-                && (last.foundChange || System.nanoTime() - last.endNanos > AHEAD_PAUSE.toNanos());
+                && (!mayPause || last.foundChange || System.nanoTime() - last.endNanos > AHEAD_PAUSE.toNanos());
     }
 
     private static long nodeVersion(Target target) {

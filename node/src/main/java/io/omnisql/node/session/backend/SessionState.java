@@ -159,10 +159,14 @@ public final class SessionState {
                         : Future.succeededFuture(cache.latest()));
     }
 
-    /** Reads the primary's stored code before a request, if it is known to have changed. Usually the future is complete. */
-    public Future<?> readCodeAhead(Target idle, Duration limit) {
+    /**
+     * Reads the primary's stored code before these statements, if it is known to have changed. Usually the future is complete. A pin lasts,
+     * so it must not come from code that is gone.
+     */
+    public Future<?> readCodeAhead(Target idle, List<Statement> planned, Duration limit) {
         CodeCache cache = cache(Site.LEADER);
-        return pending.hasDeferred() ? cache.read(idle) : cache.readAhead(idle, limit);
+        boolean wouldPin = pin == null && isPinning() && reachesUnknownCode(planned);
+        return pending.hasDeferred() ? cache.read(idle) : cache.readAhead(idle, !wouldPin, limit);
     }
 
     /**
@@ -181,6 +185,15 @@ public final class SessionState {
         }
         return Stream.concat(reached.stream(), OF_CURSORS.stream().filter(pending::has))
                 .collect(Collectors.toSet());
+    }
+
+    /** Whether the statements reach code with unknown effects at the primary, or fetch from or commit a transaction that has. */
+    public boolean reachesUnknownCode(List<Statement> planned) {
+        return footprint(Site.LEADER, planned).pin() != null
+                || (pending.pin() != null
+                        && planned.stream()
+                                .anyMatch(statement ->
+                                        statement.kind() == Statement.Kind.COMMIT || mayRunCursor(statement)));
     }
 
     private boolean mayRunCursor(Statement statement) {
@@ -460,7 +473,7 @@ public final class SessionState {
 
     /** Whether a transaction can begin at this target without {@link #readCodeAhead}. */
     public boolean knowsCodeAhead(Target target) {
-        return target.site() != Site.LEADER || !cache(Site.LEADER).mayBeOutdated(target);
+        return target.site() != Site.LEADER || !cache(Site.LEADER).mayBeOutdated(target, true);
     }
 
     /** A request whose statement {@link #isHarmlessAt} this target has succeeded. */
