@@ -95,13 +95,13 @@ class ChangeFeedIT {
                     .as("an anchor without slots")
                     .isEmpty();
         }
-        subscribe();
         TestNode first = cluster.leader();
         try (Connection unread = first.connectToPostgres()) { // As code that the node has not read can do.
             TestCluster.execute(
                     unread, "SELECT pg_create_logical_replication_slot('prepared', 'pgoutput', twophase => true)");
         }
         await().atMost(TIMEOUT).until(() -> first.get("/q/health/ready").contains("slot_cannot_survive"));
+        subscribe(); // Its requests would have that slot refused until the leader has listed it.
         cluster.execute(
                 "SELECT pg_create_logical_replication_slot('dropped', 'pgoutput')",
                 "SELECT pg_drop_replication_slot('dropped')",
