@@ -6,6 +6,8 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The wait between finding a commit in the log and acknowledging it. If only the link has broken, the primary still answers reads, and
@@ -13,12 +15,12 @@ import java.time.Duration;
  */
 final class CommitConfirmation {
     private static final Duration INTERVAL = Duration.ofMillis(20);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
 
     private final Context loop;
     private final Server.OfTerm primary;
     private final long deadlineNanos;
     private final Promise<Void> over = Promise.promise();
-    private boolean isAsking;
 
     private CommitConfirmation(Context loop, Server.OfTerm primary, Duration limit) {
         this.loop = loop;
@@ -35,19 +37,27 @@ final class CommitConfirmation {
             return Future.succeededFuture();
         }
         var confirmation = new CommitConfirmation(loop, primary, limit);
-        confirmation.check();
+        confirmation.watch();
+        confirmation.ask(INTERVAL);
         return confirmation.over.future();
     }
 
-    private void check() {
-        if (over.future().isComplete() || primary.hasSuccessor() || System.nanoTime() - deadlineNanos >= 0) {
+    private void watch() {
+        if (primary.hasSuccessor() || System.nanoTime() - deadlineNanos >= 0) {
             over.tryComplete();
+        } else if (!over.future().isComplete()) {
+            long _ = Stages.schedule(loop, INTERVAL, this::watch);
+        }
+    }
+
+    /** Asks again after this pause if the leader gives no answer. */
+    private void ask(Duration pause) {
+        if (over.future().isComplete()) {
             return;
         }
-        if (!isAsking) {
-            isAsking = true;
-            var _ = primary.confirmCommits().onComplete(_ -> over.tryComplete(), _ -> isAsking = false);
-        }
-        long _ = Stages.schedule(loop, INTERVAL, this::check);
+        Duration next = Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX));
+        var _ = primary.confirmCommits()
+                .onSuccess(_ -> over.tryComplete())
+                .onFailure(_ -> Stages.schedule(loop, pause, () -> ask(next)));
     }
 }
