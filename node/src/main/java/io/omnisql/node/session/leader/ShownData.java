@@ -1,5 +1,6 @@
 package io.omnisql.node.session.leader;
 
+import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import java.util.Set;
@@ -40,8 +41,15 @@ final class ShownData {
         } else if (answer.type() == 's' || answer.type() == 'V') {
             inCompletedCommands = true; // A suspended portal and a FunctionCall have no tag.
         } else {
-            inRunningCommand |= WITH_VALUES.indexOf(answer.type()) >= 0;
+            inRunningCommand |= WITH_VALUES.indexOf(answer.type()) >= 0 && !isAboutBlock(answer);
         }
+    }
+
+    /** The warning about a needless BEGIN, COMMIT or ROLLBACK (class 25). PostgreSQL sends it at once, before the command's tag. */
+    private static boolean isAboutBlock(Frames answer) {
+        return answer.type() == 'N'
+                && answer.isFirst()
+                && BackendMessage.sqlState(answer.bytes()).startsWith("25");
     }
 
     /** Whether the answers since the last call show data. */
