@@ -54,6 +54,7 @@ record ClientPorts(NodeParts parts, ComponentSettings settings) {
                 sql.timeout(),
                 limits.clients(),
                 maxConnections.orElse(Limits.BACKENDS_MAX),
+                PgServer.Settings.FREQUENT_LOGINS,
                 limits.unauthenticated(),
                 settings.routerSecret(),
                 () -> restriction.apply(rules.map(HbaFile::get).orElse(HbaRules.DEFAULT)));

@@ -67,6 +67,7 @@ public final class PgServer implements ClientSessions {
      * @param timeout maximum time that a request waits for the cluster, unless its session sets another
      * @param clientConnectionsMax maximum number of authenticated clients; further ones get SQLSTATE 53300, except three superusers
      * @param backendsMax maximum number of backends that the clients of all nodes share at this node's PostgreSQL
+     * @param frequentLogins from this many equal logins a second on, each leaves its backend to the next
      * @param unauthenticatedConnectionsMax maximum number of connections before authentication; a new one displaces one of them
      * @param routerSecret null unless the cluster is a group of a sharded database
      * @param rules the current rules of pg_hba.conf; it must not block
@@ -78,16 +79,20 @@ public final class PgServer implements ClientSessions {
             Duration timeout,
             int clientConnectionsMax,
             int backendsMax,
+            int frequentLogins,
             int unauthenticatedConnectionsMax,
             @Nullable RouterSecret routerSecret,
-            Supplier<HbaRules> rules) {}
+            Supplier<HbaRules> rules) {
+        /** The usual value of {@link #frequentLogins}. */
+        public static final int FREQUENT_LOGINS = 20;
+    }
 
     private final Vertx vertx;
     private final Settings settings;
     private final PrimarySessions primary;
     private final StandbySessions standby;
     private final SessionRegistry registry;
-    private final BackendPools pools = new BackendPools();
+    private final BackendPools pools;
     private final Shared shared;
     private final ClientLogin.Guards guards;
     private final List<NetServer> listeners = new CopyOnWriteArrayList<>();
@@ -102,6 +107,7 @@ public final class PgServer implements ClientSessions {
             Vertx vertx, Settings settings, @Nullable Encryption encryption, Replication replication, ClientLog log) {
         this.vertx = vertx;
         this.settings = settings;
+        this.pools = new BackendPools(settings.frequentLogins());
         var sockets = new Sockets(vertx, log);
         var admission = new Admission(replication, settings.backendsMax(), () -> clusterSessions.get());
         this.primary = new PrimarySessions(replication, sockets, admission);

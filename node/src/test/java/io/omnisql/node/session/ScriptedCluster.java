@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import static io.omnisql.node.session.PgServer.Settings.FREQUENT_LOGINS;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.omnisql.admin.SessionList;
@@ -112,16 +113,25 @@ final class ScriptedCluster implements AutoCloseable {
 
     ScriptedCluster(PlainPostgres postgres, @Nullable Encryption encryption, @Nullable RouterSecret secret)
             throws SQLException {
-        this(postgres, encryption, secret, 100);
+        this(postgres, encryption, secret, 100, FREQUENT_LOGINS);
     }
 
     /** A cluster whose clients share this many backends at each node. */
     static ScriptedCluster withBackends(PlainPostgres postgres, int backendsMax) throws SQLException {
-        return new ScriptedCluster(postgres, null, null, backendsMax);
+        return new ScriptedCluster(postgres, null, null, backendsMax, FREQUENT_LOGINS);
+    }
+
+    /** A cluster with free places that takes any login for a frequent one, however slow the machine is. */
+    static ScriptedCluster withFrequentLogins(PlainPostgres postgres) throws SQLException {
+        return new ScriptedCluster(postgres, null, null, 10, 1);
     }
 
     private ScriptedCluster(
-            PlainPostgres postgres, @Nullable Encryption encryption, @Nullable RouterSecret secret, int backendsMax)
+            PlainPostgres postgres,
+            @Nullable Encryption encryption,
+            @Nullable RouterSecret secret,
+            int backendsMax,
+            int frequentLogins)
             throws SQLException {
         try (Connection superuser = postgres.connectAsSuperuser("postgres")) {
             String folder =
@@ -131,7 +141,9 @@ final class ScriptedCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new SQLException(e);
         }
-        nodes = List.of(new Node(1, encryption, secret, backendsMax), new Node(2, encryption, secret, backendsMax));
+        nodes = List.of(
+                new Node(1, encryption, secret, backendsMax, frequentLogins),
+                new Node(2, encryption, secret, backendsMax, frequentLogins));
         nodes.forEach(node -> node.server.countSessionsWith(this::sessions));
         restartStandby();
         beginTerm();
@@ -322,7 +334,12 @@ final class ScriptedCluster implements AutoCloseable {
         private final int peerPort;
         private final PgServer server;
 
-        Node(int id, @Nullable Encryption encryption, @Nullable RouterSecret secret, int backendsMax) {
+        Node(
+                int id,
+                @Nullable Encryption encryption,
+                @Nullable RouterSecret secret,
+                int backendsMax,
+                int frequentLogins) {
             this.id = id;
             var settings = new PgServer.Settings(
                     "127.0.0.1",
@@ -331,6 +348,7 @@ final class ScriptedCluster implements AutoCloseable {
                     Duration.ofSeconds(20),
                     CLIENTS_MAX,
                     backendsMax,
+                    frequentLogins,
                     4,
                     secret,
                     () -> HbaRules.DEFAULT);

@@ -916,7 +916,7 @@ class SharedBackendsTest {
     @ValueSource(strings = {"PREPARE mine AS SELECT 1", "BEGIN", "LISTEN news"})
     void frequentLoginsFindNothingOfTheirPredecessors(String leftover) throws Exception {
         cluster.close();
-        cluster = ScriptedCluster.withBackends(postgres, 10);
+        cluster = ScriptedCluster.withFrequentLogins(postgres);
         String state = "SELECT name FROM pg_prepared_statements UNION SELECT pg_listening_channels()";
 
         var logins = new AtomicInteger();
@@ -932,7 +932,7 @@ class SharedBackendsTest {
     @Test
     void frequentLoginsShareABackendThatSoonEndsWithoutThem() throws Exception {
         cluster.close();
-        cluster = ScriptedCluster.withBackends(postgres, 10);
+        cluster = ScriptedCluster.withFrequentLogins(postgres);
 
         Set<String> times = new HashSet<>();
         until(() -> {
@@ -950,7 +950,7 @@ class SharedBackendsTest {
     @Test
     void frequentLoginsEachRunTheLoginTrigger() throws Exception {
         cluster.close();
-        cluster = ScriptedCluster.withBackends(postgres, 10);
+        cluster = ScriptedCluster.withFrequentLogins(postgres);
         change(LOGIN_TRIGGER);
 
         for (int i = 0; i < 60; i++) {
@@ -963,7 +963,7 @@ class SharedBackendsTest {
     @Test
     void frequentLoginsGetNoBackendWhoseCodeTheNodeCouldNotRead() throws Exception {
         cluster.close();
-        cluster = ScriptedCluster.withBackends(postgres, 10);
+        cluster = ScriptedCluster.withFrequentLogins(postgres);
         WireClient unread = open(LEADER);
         try (Connection migration = postgres.connectAsSuperuser(TestCluster.DATABASE)) {
             TestCluster.execute(migration, "BEGIN", "LOCK pg_policy");

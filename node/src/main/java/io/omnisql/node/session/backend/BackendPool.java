@@ -47,7 +47,7 @@ final class BackendPool {
         if (logins.size() >= KNOWN_MAX && !logins.containsKey(parameters)) {
             logins.clear();
         }
-        return logins.computeIfAbsent(parameters, _ -> new LastLogin());
+        return logins.computeIfAbsent(parameters, _ -> new LastLogin(totals.frequentLogins()));
     }
 
     /** Serves the request, now or later. */

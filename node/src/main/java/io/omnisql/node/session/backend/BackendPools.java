@@ -37,7 +37,17 @@ public final class BackendPools {
     private final LongAdder timedOut = new LongAdder();
     private final LongAdder waitedNanos = new LongAdder();
     private final AtomicInteger trials = new AtomicInteger();
+    private final int frequentLogins;
     private volatile boolean readsSequences;
+
+    /** @param frequentLogins from this many equal logins a second on, each leaves its backend to the next */
+    public BackendPools(int frequentLogins) {
+        this.frequentLogins = frequentLogins;
+    }
+
+    int frequentLogins() {
+        return frequentLogins;
+    }
 
     /** Call it on the event loop. The pool of a former server ends with its backends. */
     BackendPool at(Context loop, Server server) {

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 /** What a pool knows of the logins with one set of startup parameters. Event loop only. */
 final class LastLogin {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
-    private static final int FREQUENT_PER_SECOND = 20;
 
     /**
      * A login that PostgreSQL has checked. While the catalog has that version, it would check and answer the next in the same way.
@@ -22,11 +21,16 @@ final class LastLogin {
         }
     }
 
+    private final int frequentPerSecond;
     private @Nullable Checked checked;
     private long checkedNanos;
     private long secondNanos = System.nanoTime();
     private int inSecond;
     private int inLastSecond;
+
+    LastLogin(int frequentPerSecond) {
+        this.frequentPerSecond = frequentPerSecond;
+    }
 
     /** Null after a second, because a reload of the configuration changes no catalog. */
     @Nullable
@@ -54,7 +58,7 @@ final class LastLogin {
     /** Whether another login is likely to come in a moment. */
     boolean isFrequent() {
         advance();
-        return Math.max(inSecond, inLastSecond) >= FREQUENT_PER_SECOND;
+        return Math.max(inSecond, inLastSecond) >= frequentPerSecond;
     }
 
     private void advance() {

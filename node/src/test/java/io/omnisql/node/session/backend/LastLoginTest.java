@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class LastLoginTest {
     @Test
     void checkOfALaterLoginDoesNotCountForABackendWithEarlierDefaults() {
-        var last = new LastLogin();
+        var last = new LastLogin(20);
 
         last.set(new LastLogin.Checked(kindWithDefaults(2), 1, Map.of(), Answer.NONE, Answer.NONE));
 
