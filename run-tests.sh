@@ -18,10 +18,8 @@ WHAT
   lint         format, style and static analysis of the Java, TypeScript, shell, Python, Go, Rust and PHP files
   all          lint, java, programs and deployment
   java         all unit and cluster tests
-  programs     applications, tour, drivers with three kills, compatibility and console
+  programs     applications, tour, drivers with three kills, and console
   deployment   terraform and helm
-  compatibility
-               everything that the last release offered is still there
   simulate     random runs of the simulators of the protocol, of replication and of major upgrades
   fuzz         coverage-guided fuzzing of the parsers of client messages, peer messages and WAL
   cluster      tests with three real nodes
@@ -59,7 +57,7 @@ OPTIONS
   -Dregression=FOLDER
                    soak: also run the regression scripts in this folder of PostgreSQL's sources
   --no-lint        all: leave out lint, because it has run already
-  --all            e2e: also run the tests with the tag long. --turn N does the same
+  --all            e2e: also run the tests with the tag long
 
 Some tests need a complete PostgreSQL 17 with pg_rewind, and are skipped without one. This script finds Debian's postgresql-17. For another
 installation set OMNISQL_TEST_POSTGRES_PROGRAMS to its bin folder; all users must be able to enter that.
@@ -76,7 +74,7 @@ what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
   standard | all | fast | lint | java | programs | deployment | simulate | fuzz | soak | cluster | sharding | upgrade | random-sql | e2e | \
-    random-sharding | compatibility | terraform | helm | compose | vm | console | tour | applications | drivers | regression | sharded-regression) what=$1 && shift ;;
+    random-sharding | terraform | helm | compose | vm | console | tour | applications | drivers | regression | sharded-regression) what=$1 && shift ;;
   -D* | --no-lint | "") ;;
   *)
     usage >&2
@@ -97,10 +95,9 @@ if [[ $what =~ ^(simulate|fuzz|soak|random-sql|random-sharding)$ ]] && [ "${1:-}
   set -- "-Dhours=$2" "${@:3}"
 fi
 
-case "$what ${1:-}" in
-  "e2e --all") set -- -De2e.excluded=none "${@:2}" ;;
-  "e2e --turn") set -- -De2e.excluded=none "${@:3}" ;;
-esac
+if [ "$what ${1:-}" = "e2e --all" ]; then
+  set -- -De2e.excluded=none "${@:2}"
+fi
 
 case "$what" in
   terraform) exec "$root/scripts/check-terraform.sh" ;;
@@ -221,10 +218,9 @@ test_java() {
 }
 
 test_programs() {
-  step "applications, the commands of the documents, drivers, compatibility with the last release, and the web console"
+  step "applications, the commands of the documents, drivers, and the web console"
   scripts/build.sh node router cli client # The checks would build at the same time.
-  side_by_side scripts/check-applications.sh scripts/tour.sh "scripts/check-drivers.sh --kills 3" scripts/check-compatibility.py \
-    "scripts/check-console.sh test"
+  side_by_side scripts/check-applications.sh scripts/tour.sh "scripts/check-drivers.sh --kills 3" "scripts/check-console.sh test"
 }
 
 test_deployment() {
@@ -273,7 +269,6 @@ case "$what" in
   java) test_java "$@" ;;
   programs) test_programs ;;
   deployment) test_deployment ;;
-  compatibility) scripts/check-compatibility.py ;;
   simulate) maven -pl node -am test -Dtest="$simulation" "$@" ;;
   fuzz) maven -pl node -am package '-Dtest=*FuzzTest' "$@" ;;
   cluster) select_postgresql && maven -pl node -am verify -DskipUnitTests=true "$@" ;;

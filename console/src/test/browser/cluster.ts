@@ -26,7 +26,6 @@ export class LocalCluster {
     await chmod(cluster.data, 0o755); // Under root, PostgreSQL runs as another user.
     for (let attempt = 1; ; attempt++) {
       try {
-        // The check of compatibility runs at the same time, with a multiple of ten.
         await cluster.command("--fresh", "--port-offset", String(randomInt(500, 1300) * 10 + 5), "start");
         return cluster;
       } catch (failure) {
