@@ -75,7 +75,6 @@ services:
         umask 027
         [ -s password ] || { od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >password.new; mv password.new password; }
         for n in 1 2 3; do printf '[node-%s]\nhost=node-%s\nuser=app\ndbname=omnisql\npassword=%s\n' $$n $$n "$$(cat password)"; done >services
-        for n in 1 2 3; do echo "postgresql://app:$$(cat password)@node-$$n:5432/omnisql" >uri-$$n; done
         cd /etc/omnisql-peers
         [ -s secret ] || { od -An -N32 -tx1 /dev/urandom | tr -d ' \n' >secret.new; mv secret.new secret; }
     volumes: ["secrets:/etc/omnisql-secrets", "peers:/etc/omnisql-peers"]

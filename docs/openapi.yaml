@@ -50,39 +50,6 @@ components:
         acceptQuorum:
           type: integer
           format: int32
-    Digest:
-      type: object
-      description: "Unused: nodes are physical copies and compare no results."
-      properties:
-        slot:
-          type:
-          - integer
-          - "null"
-          format: int64
-          description: Always null.
-        value:
-          type:
-          - string
-          - "null"
-          description: Always null.
-        comparedSlots:
-          type: integer
-          format: int64
-          description: The applied index.
-    Divergence:
-      type: object
-      description: "Unused: nodes are physical copies, so the list is always empty."
-      properties:
-        peer:
-          type: integer
-          format: int64
-        slot:
-          type: integer
-          format: int64
-        ownDigest:
-          type: string
-        peerDigest:
-          type: string
     Elections:
       type: object
       properties:
@@ -231,12 +198,6 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Peer"
-        digest:
-          $ref: "#/components/schemas/Digest"
-        divergences:
-          type: array
-          items:
-            $ref: "#/components/schemas/Divergence"
         postgres:
           $ref: "#/components/schemas/Postgres"
         log:
@@ -317,16 +278,6 @@ components:
           type: integer
           format: int64
           description: Number of applied entries whose effect survives a power failure.
-        slowSlot:
-          type:
-          - integer
-          - "null"
-          format: int64
-          description: "Always null: a slow write does not hold up the log."
-        slowSeconds:
-          type: integer
-          format: int64
-          description: Always 0.
         sqlPortOpen:
           type: boolean
         sqlConnections:
@@ -579,7 +530,6 @@ components:
         lagEntries: {type: integer, format: int64, description: "Decided entries that it has not applied."}
         draining: {type: boolean}
         bootstrapped: {type: boolean, description: "Whether its cluster exists."}
-        founded: {type: boolean, description: "The former name of bootstrapped."}
         configurationConfirmed: {type: boolean, description: "Whether it leads, and no later configuration can have been accepted."}
         version: {type: string}
     ClusterMembership:
@@ -707,12 +657,6 @@ components:
       properties:
         goal: {type: integer, format: int64, description: "The index below which the log may be trimmed."}
         trimmedIndex: {type: integer, format: int64}
-    CancelWriteRequest:
-      type: object
-      required: [slot]
-      properties:
-        slot: {type: integer, format: int64}
-        anyway: {type: boolean}
     RoleRequest:
       type: object
       description: Missing attributes stay as they are.
@@ -1393,28 +1337,6 @@ paths:
       security: [{adminToken: []}]
       responses:
         "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/TrimResult"}}}}
-        default: {$ref: "#/components/responses/Refused"}
-  /admin/v1/cancel-write:
-    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
-    post:
-      summary: Always refuses with not_slow. Use pg_cancel_backend
-      operationId: cancelWrite
-      tags: [Administration]
-      security: [{adminToken: []}]
-      deprecated: true
-      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CancelWriteRequest"}}}}
-      responses:
-        default: {$ref: "#/components/responses/Refused"}
-  /admin/v1/give-up:
-    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
-    post:
-      summary: The former name of cancel-write
-      operationId: giveUp
-      tags: [Administration]
-      security: [{adminToken: []}]
-      deprecated: true
-      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CancelWriteRequest"}}}}
-      responses:
         default: {$ref: "#/components/responses/Refused"}
   /admin/v1/roles:
     servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]

@@ -87,8 +87,6 @@ kubectl get customresourcedefinition omnisqlclusters.omnisql.io >/dev/null || {
   exit 1
 }
 render | kubectl create --dry-run=client --output=json -f - | python3 "$root/gcp/lib/keep_changes.py" | kubectl apply --server-side -f -
-# An earlier release used this name. With both objects, every metric would be collected twice.
-kubectl delete podmonitorings.monitoring.googleapis.com omnisql-nodes --namespace omnisql --ignore-not-found
 cat <<TEXT
 Next:
   kubectl -n omnisql get omnisqlclusters --watch

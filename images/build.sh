@@ -17,8 +17,7 @@ Builds container images with Docker. IMAGE is node, postgres or operator (defaul
 PostgreSQL as a second tag, for spec.postgresql.version.
 
   --tag TAG          tag of the images (default: dev)
-  --prefix PREFIX    first part of their names (default: localhost/omnisql), for example registry.example/team/omnisql.
-                     Without it the images also get their former names, with the prefix omnisql
+  --prefix PREFIX    first part of their names (default: localhost/omnisql), for example registry.example/team/omnisql
   --platform PLATFORM
                      linux/amd64 or linux/arm64 (default: that of the JDK)
   --postgres-version N
@@ -38,8 +37,8 @@ TEXT
 }
 
 tag=dev
-# Nothing refers to the second prefix by default: without a host it stands for a public registry's account that the project does not own.
-prefixes=(localhost/omnisql omnisql)
+# A name without a host would stand for a public registry's account that the project does not own.
+prefix=localhost/omnisql
 platform=""
 images=()
 contexts=""
@@ -50,7 +49,7 @@ while [ $# -gt 0 ]; do
   case "$1" in
     --tag) tag=${2:?--tag needs a value} && shift ;;
     --contexts) contexts=${2:?--contexts needs a folder} && shift ;;
-    --prefix) prefixes=("${2:?--prefix needs a value}") && shift ;;
+    --prefix) prefix=${2:?--prefix needs a value} && shift ;;
     --platform) platform=${2:?--platform needs a value} && shift ;;
     --postgres-version)
       [[ ${2:-} =~ ^(17|18|19)$ ]] || { echo "images/build.sh: --postgres-version needs 17, 18 or 19" >&2 && exit 2; }
@@ -73,7 +72,6 @@ done
 if [ ${#images[@]} -eq 0 ]; then
   images=(node postgres operator)
 fi
-prefix=${prefixes[0]}
 if [ "$origin" = conda-forge ] && ! { [[ $major == 18 && -z $packages && $OSTYPE == linux* ]] && command -v micromamba >/dev/null; }; then
   echo "images/build.sh: conda-forge needs --postgres-version 18, micromamba, Linux and no --package" >&2 && exit 2
 fi
@@ -171,8 +169,6 @@ for image in "${images[@]}"; do
       "$prefix/postgres:$own_tag" --version | cut -d ' ' -f 3)
     tags+=("$version")
   fi
-  for name in "${prefixes[@]}"; do
-    for other in "${tags[@]}"; do docker tag "$prefix/$image:$own_tag" "$name/$image:$other"; done
-  done
+  for other in "${tags[@]}"; do docker tag "$prefix/$image:$own_tag" "$prefix/$image:$other"; done
 done
 [ -n "$contexts" ] || docker images --format '{{.Repository}}:{{.Tag}}  {{.Size}}' | grep -F ":$tag" | grep -F "$prefix/"

@@ -2,7 +2,6 @@
 
 A table follows a line such as `<!-- metrics: log_ inputs_ -->`, which names a source and the beginnings of its names. A name belongs to the table with the
 longest such beginning. The source fills the columns that it knows, and the page keeps the others.
-`<!-- omitted metrics: NAME … -->` leaves names out.
 """
 
 import re
@@ -12,7 +11,6 @@ Cells = dict[str, str]
 Source = dict[str, Cells]
 
 TABLE = re.compile(r"(?m)^(<!-- ([a-z ]+): (.*) -->\n\n)((?:\|.*\n)+)")
-OMITTED = re.compile(r"(?m)^<!-- omitted ([a-z ]+): (.*) -->$")
 CELL_END = re.compile(r"(?<!\\)\|")
 
 
@@ -23,11 +21,10 @@ class Mismatch(Exception):
 def filled(text: str, sources: Mapping[str, Source]) -> str:
     """Returns the page with the current rows of each source."""
     tables = [table for table in TABLE.finditer(text) if table[2] in sources]
-    omitted = {(kind, name) for kind, names in OMITTED.findall(text) for name in names.split()}
     names: dict[int, list[str]] = {table.start(): [] for table in tables}
     for kind, source in sources.items():
         starts = {start: table.start() for table in tables if table[2] == kind for start in table[3].split()}
-        for name in (name for name in source if (kind, name) not in omitted):
+        for name in source:
             fitting = [start for start in starts if start == "*" or name.startswith(start)]
             if not fitting:
                 raise Mismatch(f"no table of {kind} takes {name}: add it to the comment above one")

@@ -1,6 +1,5 @@
 package io.omnisql.admin;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +36,6 @@ public record MembershipView(
         boolean bootstrapped,
         boolean configurationConfirmed,
         String version) {
-    /** The former name of {@code bootstrapped}, for programs that still read it. */
-    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
-    public boolean founded() {
-        return bootstrapped;
-    }
-
     /** Whether the node is a voting member. */
     public boolean votes() {
         return state == State.Voting;

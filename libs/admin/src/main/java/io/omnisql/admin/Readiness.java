@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param ready all checks pass, so clients should be sent to the node
  * @param started false only if the node reports that it starts or belongs to no cluster
  * @param postgres whether PostgreSQL is ready; null until the node has started
- * @param activity what PostgreSQL does, such as {@code primary}; a node of the old engine reports none
+ * @param activity what PostgreSQL does, such as {@code primary}; null until the node has started
  * @param waitsForLeader the member is unready only because it has no leader, and answers reads at level local
  * @param standby null unless the node is a standby cluster
  * @param json the whole answer, with the fields that this release does not know
@@ -43,7 +43,7 @@ public record Readiness(
     /** A condition that needs a person, although the node serves. */
     public record Warning(String kind, String message) {}
 
-    /** Reads the answer of any release. Other JSON counts as a node that is not ready. */
+    /** Reads a node's answer. Other JSON counts as a node that is not ready. */
     public static Readiness of(JsonNode answer) {
         JsonNode data = nodeCheck(answer).path("data");
         return new Readiness(
@@ -69,17 +69,17 @@ public record Readiness(
         return postgres != null && postgres;
     }
 
-    /** Whether the node lacks processor time. Earlier releases do not tell. */
+    /** Whether the node lacks processor time. */
     public boolean isOverloaded() {
         return nodeCheck(json).path("data").path("overloaded").asBoolean();
     }
 
-    /** The elections and handovers that the node has seen in the last ten minutes. Earlier releases report none. */
+    /** The elections and handovers that the node has seen in the last ten minutes. */
     public int recentElections() {
         return nodeCheck(json).path("data").path("recentElections").asInt();
     }
 
-    /** The node's warnings. Earlier releases report none. */
+    /** The node's warnings. */
     public List<Warning> warnings() {
         return nodeCheck(json)
                 .path("data")

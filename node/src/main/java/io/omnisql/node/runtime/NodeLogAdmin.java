@@ -38,13 +38,4 @@ record NodeLogAdmin(AdministeredNode node) implements LogAdmin {
                     "goal", goal, "trimmedIndex", running.watch().current().compactedIndex()));
         });
     }
-
-    @Override
-    public Reply cancelWrite(long slot, boolean anyway) {
-        return node.withComponents(running -> Reply.conflict(
-                "not_slow",
-                "slot " + slot
-                        + " does not take a long time here, no command does; cancel a statement with pg_cancel_backend",
-                running.configuration().current()));
-    }
 }

@@ -148,7 +148,6 @@ class HttpClusterIT {
             assertThat(status.path("peers"))
                     .hasSize(2)
                     .allMatch(peer -> peer.path("connected").asBoolean());
-            assertThat(status.path("divergences")).isEmpty();
             assertThat(status.path("postgres").path("applier").asText()).isEqualTo("running");
             assertThat(status.path("versions").path("postgresql").asText()).startsWith(PostgresPrograms.VERSION + ".");
             JsonNode replication = status.path("replication");
@@ -204,31 +203,11 @@ class HttpClusterIT {
                     "timeline",
                     "wal_decided_bytes",
                     "wal_applied_bytes",
-                    "applied_index",
-                    "compared_slots",
-                    "tables_confirmed_slot")) {
+                    "applied_index")) {
                 assertThat(value(metrics, "omnisql_" + name)).as(name).isPositive();
             }
-            for (String name : List.of("problem", "divergences", "slow_seconds")) {
-                assertThat(value(metrics, "omnisql_" + name)).as(name).isZero();
-            }
+            assertThat(value(metrics, "omnisql_problem")).isZero();
         }
-    }
-
-    @Test
-    void statusAndMetricsAlsoHaveTheirFormerNames() throws IOException {
-        TestNode node = CLUSTER.follower();
-
-        JsonNode waiting = JSON.readTree(node.get("/v1/status")).path("waiting");
-        String metrics = node.get("/q/metrics");
-
-        assertThat(waiting.required("letters")).isEqualTo(waiting.required("inputs"));
-        assertThat(waiting.required("lettersRefused")).isEqualTo(waiting.required("inputsRefused"));
-        assertThat(metrics)
-                .contains(
-                        "\nomnisql_mailbox_letters ",
-                        "\nomnisql_mailbox_refused_total ",
-                        "\nomnisql_freshness_rounds_total ");
     }
 
     @Test

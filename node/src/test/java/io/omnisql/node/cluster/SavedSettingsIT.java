@@ -49,13 +49,12 @@ class SavedSettingsIT {
     }
 
     @Test
-    void nodeStartsWithFormerNamesAndFilesFromWindows() throws Exception {
+    void nodeStartsWithFilesFromWindows() throws Exception {
         TestCertificate tls = TestCertificate.of(temporary, "sql", "localhost");
         TestNode node = node();
         String settings = """
                 omnisql.bootstrap.sql=CREATE TABLE city AS SELECT 'Zürich'
-                omnisql.founding.members=127.0.0.1:%d
-                omnisql.postgres.port=15531
+                omnisql.bootstrap.members=127.0.0.1:%d
                 omnisql.bootstrap.password-file=%s
                 omnisql.sql.tls-configuration-name=sql
                 quarkus.tls.sql.key-store.pem.0.cert=%s
@@ -66,7 +65,7 @@ class SavedSettingsIT {
                         save("tls.crt", Files.readString(tls.certFile()), UTF_8),
                         save("tls.key", Files.readString(tls.keyFile()), UTF_8));
         node.set("SMALLRYE_CONFIG_LOCATIONS", save("node.properties", settings, UTF_16LE));
-        node.set("OMNISQL_FOUNDING_NONCE", "once");
+        node.set("OMNISQL_BOOTSTRAP_NONCE", "once");
         node.set("OMNISQL_CLUSTER_ID", "");
         Path peerSecret = folder.resolve("peer-secret");
         save(peerSecret.getFileName().toString(), TestNode.PEER_SECRET, UTF_8);

@@ -98,7 +98,7 @@ public final class AdminClient {
         return handOver(memberId, false);
     }
 
-    /** Like {@link #handOver(Long)}. An immediate handover waits for no checkpoint; nodes of earlier releases refuse it. */
+    /** Like {@link #handOver(Long)}. An immediate handover waits for no checkpoint. */
     public long handOver(@Nullable Long memberId, boolean isImmediate) {
         return post("leadership", new LeadershipRequest(memberId, isImmediate ? Boolean.TRUE : null))
                 .path("leader")

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the answers of any release about backups. It ignores unknown fields; a missing value is null, empty, 0 or false. The methods throw
+ * Reads the answers about backups. It ignores unknown fields; a missing value is null, empty, 0 or false. The methods throw
  * {@link IllegalArgumentException} for a malformed time.
  */
 final class BackupReader {

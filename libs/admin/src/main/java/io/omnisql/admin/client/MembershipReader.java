@@ -8,8 +8,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the membership from the answer of any release. It ignores unknown fields; a number or flag that an older node does not send is 0
- * or false. The methods throw {@link IllegalArgumentException} for a wrong value, or if one is missing that every release sends.
+ * Reads the membership from a node's answer. It ignores unknown fields; a missing number or flag is 0 or false. The methods throw
+ * {@link IllegalArgumentException} for a wrong value, or if a text is missing.
  */
 final class MembershipReader {
     private MembershipReader() {}
@@ -30,9 +30,9 @@ final class MembershipReader {
                 flag(answer, "caughtUp"),
                 number(answer, "lagEntries"),
                 flag(answer, "draining"),
-                flag(answer, answer.has("bootstrapped") ? "bootstrapped" : "founded"),
+                flag(answer, "bootstrapped"),
                 flag(answer, "configurationConfirmed"),
-                answer.hasNonNull("version") ? text(answer, "version") : "unknown");
+                text(answer, "version"));
     }
 
     static ClusterMembership configuration(JsonNode answer) {

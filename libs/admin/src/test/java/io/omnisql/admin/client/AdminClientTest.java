@@ -77,18 +77,11 @@ class AdminClientTest {
     }
 
     @Test
-    void readsTheAnswersOfOtherReleases() {
-        answer(200, """
-            {"incarnation":"00000000-0000-0003-0000-000000000004","state":"Learner","address":"a.example:7000",
-             "founded":true,"leader":null,"later":{"field":1},"configuration":{"id":1,"nextMemberId":2,"members":[]}}""");
+    void ignoresTheFieldsOfOtherReleases() {
+        var tree = (ObjectNode) Json.parse(Json.text(VIEW)).orElseThrow();
+        answer(200, tree.put("later", 1).toString());
 
-        MembershipView view = client.membership();
-
-        assertThat(view.bootstrapped()).isTrue();
-        assertThat(view.configurationConfirmed()).isFalse();
-        assertThat(view.leads()).isFalse();
-        assertThat(view.version()).isEqualTo("unknown");
-        assertThat(view.configuration()).isEqualTo(new ClusterMembership(1, 2, List.of(), 0, 0));
+        assertThat(client.membership()).isEqualTo(VIEW);
     }
 
     @ParameterizedTest

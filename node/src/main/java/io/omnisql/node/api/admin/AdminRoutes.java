@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
-import io.omnisql.admin.CancelWriteRequest;
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.DatabaseRequest;
 import io.omnisql.admin.DrainRequest;
@@ -142,8 +141,6 @@ public class AdminRoutes {
                 (admin, body) ->
                         admin.membership.recoverFromQuorumLoss(requireNonNull(body.clusterUid(), "clusterUid")));
         post(router, "promote", PromoteRequest.class, AdminRoutes::promote);
-        post(router, "cancel-write", CancelWriteRequest.class, AdminRoutes::cancelWrite);
-        post(router, "give-up", CancelWriteRequest.class, AdminRoutes::cancelWrite); // Its former name.
         registerUpgrades(router);
     }
 
@@ -160,10 +157,6 @@ public class AdminRoutes {
 
     private static Reply promote(Open admin, PromoteRequest body) {
         return admin.membership.promote(Promotion.of(Boolean.TRUE.equals(body.force())));
-    }
-
-    private static Reply cancelWrite(Open admin, CancelWriteRequest body) {
-        return admin.log.cancelWrite(requireNonNull(body.slot(), "slot"), Boolean.TRUE.equals(body.anyway()));
     }
 
     private <T> void post(Router router, String path, Class<T> bodyType, BiFunction<Open, T, Reply> order) {

@@ -9,7 +9,4 @@ public interface LogAdmin {
 
     /** Trims all log entries that this node has executed durably. */
     Reply trim();
-
-    /** Always refuses, because no write holds up the log. Kept for programs that call it; pg_cancel_backend cancels a statement. */
-    Reply cancelWrite(long slot, boolean anyway);
 }

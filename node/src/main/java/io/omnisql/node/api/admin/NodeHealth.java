@@ -105,9 +105,7 @@ public class NodeHealth {
                 .withData("caughtUp", caughtUp)
                 .withData("waitsForPeers", waitsForPeers)
                 .withData("waitsForLeader", waitsForLeader)
-                .withData("applies", problem.isEmpty())
                 .withData("waitsForSnapshot", waits)
-                .withData("agreesWithPeers", true) // Nodes are physical copies. Scripts may still read this name.
                 .withData("activity", StatusReport.text(activity))
                 .withData("overloaded", facts.loop().isOverloaded())
                 .withData("recentElections", facts.loop().elections().recent())

@@ -46,8 +46,6 @@ final class NodeMetrics {
         metrics.slots();
         metrics.requests();
         metrics.storage();
-        metrics.unused();
-        metrics.formerNames();
         BackendMetrics.bind(registry, facts.sqlServer());
         facts.sqlServer().setListener(new RequestMetrics(registry));
         facts.log().setListener(new LogMetrics(registry));
@@ -194,10 +192,6 @@ final class NodeMetrics {
                 "omnisql.applied.index",
                 "Entries whose WAL this node's PostgreSQL has applied",
                 replicator::appliedIndex);
-        gauge(
-                "omnisql.durable.applied.index",
-                "Applied entries whose effect survives power loss",
-                replicator.report()::durableAppliedIndex);
         flag(
                 "omnisql.diverged.data.kept",
                 "1 while data that a snapshot has replaced are still on disk",
@@ -268,28 +262,6 @@ final class NodeMetrics {
 
     private Snapshots.Progress snapshots() {
         return replicator.snapshots().progress();
-    }
-
-    /** Dashboards and alerts of users may name these metrics, so they have the values of a healthy node. */
-    private void unused() {
-        gauge("omnisql.divergences", "Always 0: nodes are physical copies", () -> 0);
-        String applied = "The applied index: nodes are physical copies";
-        gauge("omnisql.compared.slots", applied, replicator::appliedIndex);
-        gauge("omnisql.tables.confirmed.slot", applied, replicator::appliedIndex);
-        Gauge.builder("omnisql.slow", () -> 0)
-                .baseUnit("seconds")
-                .description("Always 0: a slow write does not hold up the log")
-                .register(registry);
-    }
-
-    /** Dashboards and alerts of users may still use these names. */
-    private void formerNames() {
-        gauge("omnisql.mailbox.letters", "Former name of omnisql_inputs_waiting", loop::queuedInputs);
-        counter("omnisql.mailbox.refused", "Former name of omnisql_inputs_refused_total", loop::refusedInputs);
-        counter(
-                "omnisql.freshness.rounds",
-                "Former name of omnisql_staleness_checks_total",
-                replicator.reads()::stalenessChecks);
     }
 
     private void status(String name, String description, ToDoubleFunction<Status> value) {

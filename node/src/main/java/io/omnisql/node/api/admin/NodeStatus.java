@@ -1,6 +1,5 @@
 package io.omnisql.node.api.admin;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +51,6 @@ record NodeStatus(
 
         @Nullable ConfigurationStatus configuration,
         List<PeerStatus> peers,
-        DigestStatus digest,
-        List<DivergenceStatus> divergences,
         PostgresStatus postgres,
         LogStatus log,
         SnapshotStatus snapshot,
@@ -147,21 +144,6 @@ record NodeStatus(
             @Nullable
             Long lag) {}
 
-    /** Kept for programs that read it. */
-    @Schema(name = "Digest", description = "Unused: nodes are physical copies and compare no results.")
-    record DigestStatus(
-            @Schema(description = "Always null.", nullable = true) @Nullable
-            Long slot,
-
-            @Schema(description = "Always null.", nullable = true) @Nullable
-            String value,
-
-            @Schema(description = "The applied index.") long comparedSlots) {}
-
-    /** Kept for programs that read it. */
-    @Schema(name = "Divergence", description = "Unused: nodes are physical copies, so the list is always empty.")
-    record DivergenceStatus(long peer, long slot, String ownDigest, String peerDigest) {}
-
     /** The node's own PostgreSQL. */
     @Schema(name = "Postgres")
     record PostgresStatus(
@@ -175,11 +157,6 @@ record NodeStatus(
 
             @Schema(description = "Number of applied entries whose effect survives a power failure.")
             long durableAppliedIndex,
-
-            @Schema(description = "Always null: a slow write does not hold up the log.", nullable = true) @Nullable
-            Long slowSlot,
-
-            @Schema(description = "Always 0.") long slowSeconds,
 
             boolean sqlPortOpen,
             int sqlConnections,
@@ -228,21 +205,7 @@ record NodeStatus(
             int inputs,
 
             @Schema(description = "Protocol inputs refused since the start because the queue was full.")
-            long inputsRefused) {
-        /** The former name of {@code inputs}, for programs that still read it. */
-        @JsonProperty
-        @Schema(hidden = true)
-        int letters() {
-            return inputs;
-        }
-
-        /** The former name of {@code inputsRefused}. */
-        @JsonProperty
-        @Schema(hidden = true)
-        long lettersRefused() {
-            return inputsRefused;
-        }
-    }
+            long inputsRefused) {}
 
     /** Software versions on this node. */
     @Schema(name = "Versions")

@@ -2,7 +2,6 @@ package io.omnisql.node.api.admin;
 
 import io.omnisql.node.api.admin.NodeStatus.BallotStatus;
 import io.omnisql.node.api.admin.NodeStatus.ConfigurationStatus;
-import io.omnisql.node.api.admin.NodeStatus.DigestStatus;
 import io.omnisql.node.api.admin.NodeStatus.ElectionStatus;
 import io.omnisql.node.api.admin.NodeStatus.LogStatus;
 import io.omnisql.node.api.admin.NodeStatus.PeerStatus;
@@ -47,8 +46,6 @@ final class StatusReport {
                 ballot(status),
                 configuration(status.configuration()),
                 peers(status),
-                new DigestStatus(null, null, appliedIndex),
-                List.of(),
                 postgres(facts),
                 new LogStatus(
                         status.compactedIndex(),
@@ -133,8 +130,6 @@ final class StatusReport {
                 facts.isPostgresReady(),
                 text(facts.applierState()),
                 facts.replicator().report().durableAppliedIndex(),
-                null,
-                0,
                 facts.sqlServer().isOpen(),
                 facts.sqlServer().sessions(),
                 facts.sqlServer().backends().backends(),

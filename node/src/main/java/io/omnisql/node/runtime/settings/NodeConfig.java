@@ -72,9 +72,6 @@ public interface NodeConfig {
     /** The backup with which a new cluster begins. */
     RestoreConfig restore();
 
-    /** Has no effect: nodes cannot differ, so their tables are not compared. */
-    Comparison comparison();
-
     /** Timing of the protocol. */
     Timing timing();
 
@@ -240,10 +237,6 @@ public interface NodeConfig {
         /** Maximum time a read or a write may wait. After that the client gets an error; for a write perhaps 'outcome unknown'. */
         @WithDefault("30s")
         Duration timeout();
-
-        /** Has no effect; use PostgreSQL's statement_timeout. */
-        @WithDefault("1h")
-        Duration executionMax();
     }
 
     /** PostgreSQL. */
@@ -263,9 +256,6 @@ public interface NodeConfig {
         /** The major version, the same on all nodes. Any but the default needs installed programs, or a container of that version. */
         @WithDefault("17")
         String version();
-
-        /** Has no effect: PostgreSQL has no TCP port. */
-        OptionalInt port();
 
         /** Folder of PostgreSQL's private socket; if missing, the node chooses one with a short path. */
         Optional<Path> socketFolder();
@@ -320,13 +310,6 @@ public interface NodeConfig {
         /** Maximum rate of that reading, in KiB/s. */
         @WithDefault("8192")
         int rateKib();
-    }
-
-    /** Settings without effect. */
-    interface Comparison {
-        /** Has no effect. */
-        @WithDefault("6h")
-        Duration interval();
     }
 
     /** Logging. */

@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,8 +30,6 @@ public final class SettingsReview {
     public static final String DOUBTFUL = "setting_doubtful";
 
     private static final Pattern READ_KEY = Pattern.compile("(omnisql|quarkus|smallrye|mp)\\..+|config_ordinal");
-    private static final Set<String> WITHOUT_EFFECT =
-            Set.of("omnisql.sql.execution-max", "omnisql.comparison.interval", "omnisql.postgres.port");
     private static final Pattern SQL_KEY = Pattern.compile("omnisql\\.bootstrap\\.sql(\\[\\d+])?");
     private static final Pattern BOOLEAN_FALSE = Pattern.compile("(?i)false|no?|off|0");
 
@@ -69,9 +66,6 @@ public final class SettingsReview {
                 return isInExpression(line.key()) ? Stream.empty() : Stream.of(new Warning(IGNORED, message));
             }
             String named = place + " (" + line.key() + ")";
-            if (WITHOUT_EFFECT.contains(line.key())) {
-                return Stream.of(new Warning(IGNORED, named + " has no effect. Remove the line"));
-            }
             return line.contradictionIn(read).or(() -> mistakeInValue(line)).stream()
                     .map(mistake -> new Warning(DOUBTFUL, named + ": " + mistake));
         });

@@ -79,7 +79,7 @@ public final class SettingsSources {
     private SmallRyeConfigBuilder builder() {
         return new SmallRyeConfigBuilder()
                 .addDefaultInterceptors()
-                .withInterceptors(new FormerNames(), new Spaces())
+                .withInterceptors(new Spaces())
                 .withProfiles(profiles)
                 .withSources(sources);
     }

@@ -25,8 +25,8 @@ public final class SettingsWatch {
     private static final Logger LOG = Logger.getLogger(SettingsWatch.class);
 
     /** A restart would change nothing: the node follows parameters, and needs the others only to find or create its cluster. */
-    private static final Pattern NOT_FOR_A_RESTART = Pattern.compile("omnisql\\.(postgres\\.parameters\\..*"
-            + "|(bootstrap|founding|reader)\\..*|cluster\\.(?!id$).*|node\\.id)");
+    private static final Pattern NOT_FOR_A_RESTART = Pattern.compile(
+            "omnisql\\.(postgres\\.parameters\\..*" + "|(bootstrap|reader)\\..*|cluster\\.(?!id$).*|node\\.id)");
 
     private final SettingsSources sources;
     private final SmallRyeConfig started;

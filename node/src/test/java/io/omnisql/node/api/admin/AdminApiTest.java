@@ -104,8 +104,7 @@ class AdminApiTest {
                 {"clusterUid":null,"memberId":null,"incarnation":"00000000-0000-0003-0000-000000000004","state":"Joining",
                  "address":"a.example:7000","configuration":null,"leader":null,"acceptedIndex":1,"decidedIndex":2,
                  "appliedIndex":3,"trimmedIndex":4,"caughtUp":false,"lagEntries":5,"draining":false,"bootstrapped":false,
-                 "configurationConfirmed":false,"founded":false,
-                 "version":"0"}"""));
+                 "configurationConfirmed":false,"version":"0"}"""));
     }
 
     @Test
@@ -129,12 +128,6 @@ class AdminApiTest {
         assertThat(requests.last).isEqualTo("priority 2 -5");
         post("recover-from-quorum-loss", "{\"clusterUid\":\"" + UID + "\"}");
         assertThat(requests.last).isEqualTo("recover " + UID);
-        post("cancel-write", "{\"slot\":17}");
-        assertThat(requests.last).isEqualTo("cancel write 17 false");
-        post("cancel-write", "{\"slot\":17,\"anyway\":true}");
-        assertThat(requests.last).isEqualTo("cancel write 17 true");
-        post("give-up", "{\"slot\":18}");
-        assertThat(requests.last).isEqualTo("cancel write 18 false");
         post("roles", "{\"name\":\"shop\",\"login\":true,\"connectionLimit\":5,\"memberOf\":[\"readers\"]}");
         assertThat(requests.last)
                 .isEqualTo(new RoleRequest("shop", null, null, true, null, null, 5, List.of("readers")));
@@ -150,8 +143,7 @@ class AdminApiTest {
     void missingFieldsAreNamedInTheError() throws IOException, InterruptedException {
         open();
 
-        for (String order :
-                List.of("reconfigure members", "join clusterUid", "drain drain", "cancel-write slot", "roles name")) {
+        for (String order : List.of("reconfigure members", "join clusterUid", "drain drain", "roles name")) {
             String[] parts = order.split(" ", 2);
             HttpResponse<String> refused = post(parts[0], "{}");
             assertThat(refused.statusCode()).as(order).isEqualTo(400);
@@ -171,7 +163,6 @@ class AdminApiTest {
                 "priorities",
                 "drain",
                 "recover-from-quorum-loss",
-                "cancel-write",
                 "roles",
                 "schemas")) {
             assertThat(badRequest(path, "{\n]")).isEqualTo("the body is not valid JSON, at line 2, column 1");
@@ -208,8 +199,8 @@ class AdminApiTest {
         }
         assertThat(post("priorities", "{\"memberId\":2}").statusCode()).isEqualTo(400);
         assertThat(post("recover-from-quorum-loss", "{}").statusCode()).isEqualTo(400);
-        assertThat(post("cancel-write", "{}").statusCode()).isEqualTo(400);
-        assertThat(post("cancel-write", "{\"slott\":1}").body()).contains("\"message\":\"unknown: slott\"");
+        assertThat(post("drain", "{}").statusCode()).isEqualTo(400);
+        assertThat(post("drain", "{\"drainn\":true}").body()).contains("\"message\":\"unknown: drainn\"");
         assertThat(get("nothing").statusCode()).isEqualTo(404);
     }
 
@@ -340,11 +331,6 @@ class AdminApiTest {
         @Override
         public Reply retire() {
             return record("retire");
-        }
-
-        @Override
-        public Reply cancelWrite(long slot, boolean anyway) {
-            return record("cancel write " + slot + " " + anyway);
         }
 
         @Override

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.omnisql.admin.CancelWriteRequest;
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.DatabaseRequest;
 import io.omnisql.admin.DrainRequest;
@@ -101,7 +100,6 @@ class DocumentedSchemasTest {
                         UpgradeStatus.class,
                         ParametersRequest.class,
                         RecoveryRequest.class,
-                        CancelWriteRequest.class,
                         RoleRequest.class,
                         SchemaRequest.class,
                         DatabaseRequest.class,

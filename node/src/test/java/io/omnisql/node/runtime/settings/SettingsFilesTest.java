@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Settings as people save them, and under their former names. The services are discovered, as in a node. */
+/** Settings as people save them. The services are discovered, as in a node. */
 class SettingsFilesTest {
     private static final String CLEAN = """
             omnisql.node.location=Zürich
@@ -167,35 +167,5 @@ class SettingsFilesTest {
     void pathInTheSyntaxOfAShellIsRefused(String path) {
         assertThatThrownBy(() -> with("omnisql.node.data-folder=" + path))
                 .hasMessageContainingAll("omnisql.node.data-folder", "without quotes and without ~");
-    }
-
-    @Test
-    void formerNamesAreAccepted() throws IOException {
-        NodeConfig config = with("""
-                omnisql.founding.members=a:1,b:2
-                omnisql.founding.nonce=n
-                omnisql.postgres.port=15531
-                """);
-
-        assertThat(config.bootstrap().members()).contains(List.of("a:1", "b:2"));
-        assertThat(config.bootstrap().nonce()).contains("n");
-        assertThat(with("omnisql.founding.members[0]=c:3").bootstrap().members())
-                .contains(List.of("c:3"));
-        assertThatThrownBy(() -> with("omnisql.founding.role=app")).hasMessageContaining("omnisql.founding.role");
-    }
-
-    @Test
-    void environmentOverridesTheFileUnderEitherName() throws IOException {
-        assertThat(with("omnisql.bootstrap.nonce=current\nomnisql.founding.nonce=former")
-                        .bootstrap()
-                        .nonce())
-                .contains("current");
-
-        environment.put("OMNISQL_FOUNDING_NONCE", "variable");
-        environment.put("OMNISQL_BOOTSTRAP_MEMBERS", "variable:1");
-        NodeConfig config = with("omnisql.bootstrap.nonce=file\nomnisql.founding.members=file:1");
-
-        assertThat(config.bootstrap().nonce()).contains("variable");
-        assertThat(config.bootstrap().members()).contains(List.of("variable:1"));
     }
 }

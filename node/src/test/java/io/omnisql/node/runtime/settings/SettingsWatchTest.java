@@ -76,7 +76,6 @@ class SettingsWatchTest {
             work_mem = 8MB                                                   | line 4 is ignored
             ; hidden                                                         | line 4 is ignored
             hidden                                                           | line 4 is ignored
-            omnisql.sql.execution-max=1s                                     | line 4 (omnisql.sql.execution-max) has no effect
             omnisql.sql.port=4                                               | line 1 (omnisql.sql.port): line 4 gives the same key
             omnisql.backup.location                                          | has no = and no value
             omnisql.node.location==hidden                                    | the second =

@@ -27,7 +27,7 @@ class NodeAdminClientTest {
     private static final String UID = "00000000-0000-0003-0000-000000000004";
     private static final Member MEMBER = new Member(4, UID, "db-0.db-peers:7000", 0);
     private static final String MEMBERSHIP = """
-        {"clusterUid":null,"memberId":4,"incarnation":"%1$s","state":"Voting","address":"db-0.db-peers:7000",
+        {"clusterUid":null,"memberId":4,"incarnation":"%1$s","state":"Voting","address":"db-0.db-peers:7000","version":"0.3.0",
          "configuration":{"id":3,"nextMemberId":5,"members":[{"memberId":4,"incarnation":"%1$s","address":"db-0.db-peers:7000"}]}}""".formatted(UID);
 
     private final HttpServer server;
