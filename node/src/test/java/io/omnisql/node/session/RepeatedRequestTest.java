@@ -4,6 +4,7 @@ import static io.omnisql.node.session.WireClient.EXECUTE;
 import static io.omnisql.node.session.WireClient.SYNC;
 import static io.omnisql.node.session.WireClient.bind;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.node.session.ClientMessage.Bind;
 import io.omnisql.node.session.ClientMessage.Parse;
@@ -31,12 +32,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A used idempotency key returns its result to the same request in any form, and to no other request. */
+/** A used idempotency key returns its result to the same request, and to no other request. */
 @Timeout(60)
 class RepeatedRequestTest {
     private static final String INSERT = "INSERT INTO t (n, v) VALUES ($1, $2) RETURNING id";
     private static final String FIRST_RESULT = "D[1] C[INSERT 0 1]";
     private static final String REFUSED = "E[22023";
+
+    /** What release 0.2.0 has stored for {@link #INSERT} with the texts 7 and a. */
+    private static final String RELEASED_DIGESTS = "a8394cf1b921baa20f8b66774992b8d9e134ce2e7e5067f314e4f6a27a943cb2"
+            + "df03a2869de60e729153924abf6f145b8dce9517ef6b1a27afc4973b172f9afc";
 
     @AutoClose
     static PlainPostgres postgres;
@@ -131,20 +136,27 @@ class RepeatedRequestTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 0", "true, 23", "false, 0", "false, 23"})
-    void formatAndDeclarationOfParametersDoNotCount(boolean isBinaryFirst, int type) {
-        List<byte[]> values = List.of(new byte[] {0, 0, 0, 7}, new byte[] {'a'});
-        WireClient binary = isBinaryFirst ? first : second;
-        assertThat(binary.exchange(new Parse("named", INSERT, List.of(type)), SYNC))
-                .isEqualTo("1 Z[I]");
-        if (!isBinaryFirst) {
-            assertThat(first.prepared(INSERT, "+07", "a")).contains(FIRST_RESULT);
-        }
+    @CsvSource({"1, 0", "1, 23", "0, 23"})
+    void sameValueInAnotherFormatOrWithAnotherDeclarationIsRefused(int format, int type) {
+        assertThat(first.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
+        List<byte[]> values = List.of(format == 1 ? new byte[] {0, 0, 0, 7} : new byte[] {'7'}, new byte[] {'a'});
+        var bind = new Bind("", "", List.of(format, 0), values, List.of());
 
-        assertThat(binary.exchange(new Bind("", "named", List.of(1), values, List.of()), EXECUTE, SYNC))
-                .contains(FIRST_RESULT);
+        assertThat(second.exchange(new Parse("", INSERT, List.of(type)), bind, EXECUTE, SYNC))
+                .startsWith(REFUSED);
         second.run(setKey);
         assertThat(second.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
+    }
+
+    @Test
+    void storedDigestsOfTheLastReleaseIdentifyTheirRequest() throws SQLException {
+        assertThat(first.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
+        asSuperuser("""
+                UPDATE pg_omnisql.idempotency_keys
+                SET result = overlay(result PLACING decode('%s', 'hex') FROM position('INSERT 0 1' IN result) + 16)
+                """.formatted(RELEASED_DIGESTS));
+
+        assertThat(second.prepared(INSERT, "7", "a")).startsWith("1 2").contains(FIRST_RESULT);
     }
 
     @Test
@@ -200,9 +212,27 @@ class RepeatedRequestTest {
     }
 
     @Test
+    void jdbcWithAnotherTransferFormatIsRefused() throws SQLException {
+        try (Connection binary = cluster.jdbc("binaryTransfer=true");
+                Connection text = cluster.jdbc("binaryTransfer=false")) {
+            insertWithKey(binary);
+
+            assertThatThrownBy(() -> insertWithKey(text)).hasFieldOrPropertyWithValue("SQLState", "22023");
+        }
+    }
+
+    private void insertWithKey(Connection connection) throws SQLException {
+        TestCluster.execute(connection, setKey);
+        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO t (n) VALUES (?)")) {
+            insert.setInt(1, 7);
+            insert.executeUpdate();
+        }
+    }
+
+    @Test
     void jdbcRepeatsAcrossItsThresholdAndOnANewConnection() throws SQLException {
         String sql = "INSERT INTO t (n, v, at, amount, tags) VALUES (?, ?, ?, ?, ?) RETURNING id";
-        for (String option : List.of("binaryTransfer=false", "prepareThreshold=5", "prepareThreshold=-1")) {
+        for (String option : List.of("prepareThreshold=5", "prepareThreshold=0", "prepareThreshold=-1")) {
             try (Connection connection = cluster.jdbc(option);
                     PreparedStatement insert = connection.prepareStatement(sql)) {
                 for (int attempt = 0; attempt < 7; attempt++) {

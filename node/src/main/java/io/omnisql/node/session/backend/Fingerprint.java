@@ -6,23 +6,17 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies the request that has used an idempotency key. */
-record Fingerprint(Digests content, RequestSettings settings) {
+/**
+ * Identifies the request that has used an idempotency key.
+ *
+ * @param content see {@link RequestContent#digest}
+ */
+@SuppressWarnings("ArrayRecordComponent") // Only matches() compares.
+record Fingerprint(byte[] content, RequestSettings settings) {
     private static final int DIGEST_BYTES = 32;
 
-    /**
-     * Two digests of the statements and their values, because each misses some honest retries: a driver may change the format of a value,
-     * and PostgreSQL reads a text such as 'now' differently each time.
-     *
-     * @param asSent with the parameters as the client has sent them
-     * @param converted with the parameters in PostgreSQL's binary format
-     */
-    @SuppressWarnings("ArrayRecordComponent") // Only matches() compares.
-    record Digests(byte[] asSent, byte[] converted) {
-        private boolean matches(Digests other) {
-            return Arrays.equals(asSent, other.asSent) || Arrays.equals(converted, other.converted);
-        }
-    }
+    /** The stored format has two digests before the settings. Only the first one is read. */
+    private static final int SETTINGS_OFFSET = 2 * DIGEST_BYTES;
 
     /** The one at the end of a stored result; null if an earlier release has stored that. */
     static @Nullable Fingerprint in(byte[] stored) {
@@ -31,23 +25,20 @@ record Fingerprint(Digests content, RequestSettings settings) {
         while (frames.next(Integer.MAX_VALUE)) {
             last = frames.type() == 'D' ? Messages.body(frames.bytes()) : null;
         }
-        if (last == null || last.length() < 2 * DIGEST_BYTES) {
+        if (last == null || last.length() < SETTINGS_OFFSET) {
             return null;
         }
-        var content = new Digests(last.getBytes(0, DIGEST_BYTES), last.getBytes(DIGEST_BYTES, 2 * DIGEST_BYTES));
-        RequestSettings settings = RequestSettings.decode(last.getBuffer(2 * DIGEST_BYTES, last.length()));
-        return settings == null ? null : new Fingerprint(content, settings);
+        RequestSettings settings = RequestSettings.decode(last.getBuffer(SETTINGS_OFFSET, last.length()));
+        return settings == null ? null : new Fingerprint(last.getBytes(0, DIGEST_BYTES), settings);
     }
 
-    /** The end of a stored result. It has the type of a row that no statement completes, so earlier releases skip it. */
+    /** The end of a stored result. It has the type of a row that no statement completes. */
     Buffer encode() {
-        return Messages.message(
-                'D',
-                Buffer.buffer(content.asSent).appendBytes(content.converted).appendBuffer(settings.encode()));
+        return Messages.message('D', Buffer.buffer(content).appendBytes(content).appendBuffer(settings.encode()));
     }
 
     /** Whether both have the same content, and no known setting differs. */
     boolean matches(Fingerprint other) {
-        return content.matches(other.content) && settings.matches(other.settings);
+        return Arrays.equals(content, other.content) && settings.matches(other.settings);
     }
 }

@@ -110,10 +110,8 @@ public final class KeyedWrite {
      * @param isWrite false for a query, which uses the key only if its functions write
      */
     public Future<List<Buffer>> run(boolean isWrite, RequestContent content, SettingsProbe probe) {
-        return new ParameterConversion(content, this::call)
-                .digests()
-                .compose(digests -> claim(probe, true, INSTALLATIONS.size())
-                        .compose(claim -> answer(new Fingerprint(digests, claim.settings), claim.stored, isWrite)))
+        return claim(probe, true, INSTALLATIONS.size())
+                .compose(claim -> answer(new Fingerprint(content.digest(), claim.settings), claim.stored, isWrite))
                 .recover(this::abort)
                 .map(ignored -> Stream.concat(answers.stream(), reports.values().stream())
                         .toList());

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestContent {
     /** Stands for any type that is not built in. Its object id differs among the groups of a sharded database. */
-    static final int USER_TYPE = -1;
+    private static final int USER_TYPE = -1;
 
     private static final int USER_OID_MIN = 16_384;
     private static final int BODY = Frames.HEADER_BYTES;
@@ -45,35 +44,19 @@ public final class RequestContent {
     private final Map<String, Call> portals = new HashMap<>();
     private final List<Call> executed = new ArrayList<>();
 
-    /** A raw text with its declared types. Each object is a definition of its own. */
-    static final class Text {
-        final String sql;
-        final List<Integer> types;
-        private final byte[] digests;
+    /** The declared types of a text, and the digests of its statements. */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    private record Text(List<Integer> types, byte[] digests) {}
 
-        private Text(String sql, List<Integer> types, byte[] digests) {
-            this.sql = sql;
-            this.types = types;
-            this.digests = digests;
-        }
-    }
-
-    /** A text with values for its parameters. Each object is a binding of its own. */
-    static final class Call {
-        final Text text;
-        final List<Value> values;
-
-        private Call(Text text, List<Value> values) {
-            this.text = text;
-            this.values = values;
-        }
-    }
-
-    /** @param type 0 if PostgreSQL infers it */
-    @SuppressWarnings("ArrayRecordComponent") // Only digests are compared.
-    record Value(int type, boolean isBinary, byte @Nullable [] bytes) {
-        Value {
-            type = type < 0 || type >= USER_OID_MIN ? USER_TYPE : type;
+    /**
+     * A text with values for its parameters.
+     *
+     * @param values their digest; empty without parameters
+     */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    private record Call(Text text, byte[] values) {
+        Call(Text text) {
+            this(text, new byte[0]);
         }
     }
 
@@ -84,53 +67,42 @@ public final class RequestContent {
         try {
             request.messages().forEach(this::read);
         } catch (IndexOutOfBoundsException malformed) { // PostgreSQL reports it.
-            executed.add(new Call(unknown(), List.of()));
+            executed.add(new Call(unknown()));
         }
     }
 
-    /** The executed calls, each once. */
-    List<Call> calls() {
-        return executed.stream().distinct().toList();
-    }
-
-    /** The SHA-256 of the request, with these values for each call. */
-    byte[] digest(Function<Call, List<Value>> values) {
+    /** The SHA-256 of the statements, and of each parameter's declared type, format and bytes. Stored results contain it. */
+    byte[] digest() {
         MessageDigest all = sha256();
-        Map<Call, byte[]> ofValues = new HashMap<>();
         for (Call call : executed) {
             all.update(call.text.digests);
-            if (!call.values.isEmpty()) {
-                all.update(ofValues.computeIfAbsent(call, _ -> digestOf(values.apply(call))));
-            }
+            all.update(call.values);
         }
         return all.digest();
     }
 
-    private static byte[] digestOf(List<Value> values) {
-        MessageDigest digest = sha256();
-        for (Value value : values) {
-            ByteBuffer head = ByteBuffer.allocate(2 * Integer.BYTES + 1);
-            if (value.bytes == null) {
-                digest.update(head.putInt(-1).array());
-            } else {
-                digest.update(head.putInt(value.bytes.length)
-                        .putInt(value.type)
-                        .put((byte) (value.isBinary ? 1 : 0))
-                        .array());
-                digest.update(value.bytes);
-            }
+    /** @param type 0 if PostgreSQL infers it */
+    private static void addValue(MessageDigest digest, int type, boolean isBinary, byte @Nullable [] value) {
+        ByteBuffer head = ByteBuffer.allocate(2 * Integer.BYTES + 1);
+        if (value == null) {
+            digest.update(head.putInt(-1).array());
+        } else {
+            digest.update(head.putInt(value.length)
+                    .putInt(type < 0 || type >= USER_OID_MIN ? USER_TYPE : type)
+                    .put((byte) (isBinary ? 1 : 0))
+                    .array());
+            digest.update(value);
         }
-        return digest.digest();
     }
 
     private void read(Message message) {
         Buffer bytes = message.bytes();
         String first = Messages.text(bytes, BODY);
         switch (message.type()) {
-            case 'Q' -> executed.add(new Call(new Text(first, List.of(), digests(first, 0, true)), List.of()));
+            case 'Q' -> executed.add(new Call(new Text(List.of(), digests(first, 0, true))));
             case 'P' -> texts.put(Objects.requireNonNull(message.name()), parsed(bytes, true));
             case 'B' -> portals.put(first, bound(bytes, BODY + first.length() + 1));
-            case 'E' -> executed.add(portals.computeIfAbsent(first, _ -> new Call(unknown(), List.of())));
+            case 'E' -> executed.add(portals.computeIfAbsent(first, _ -> new Call(unknown())));
             default -> {}
         }
     }
@@ -145,7 +117,7 @@ public final class RequestContent {
         }
         MessageDigest shortened = sha256();
         byte[] digests = digests(sql, 0, resolvesNames);
-        return new Text(sql, types, digests.length > shortened.getDigestLength() ? shortened.digest(digests) : digests);
+        return new Text(types, digests.length > shortened.getDigestLength() ? shortened.digest(digests) : digests);
     }
 
     private Call bound(Buffer bind, int nameStart) {
@@ -156,7 +128,7 @@ public final class RequestContent {
         int at = formats + Short.BYTES * (formatCount + 1);
         int count = bind.getUnsignedShort(at);
         at += Short.BYTES;
-        List<Value> values = new ArrayList<>();
+        MessageDigest values = sha256();
         for (int i = 0; i < count; i++) {
             int length = bind.getInt(at);
             at += Integer.BYTES;
@@ -164,10 +136,10 @@ public final class RequestContent {
             boolean isBinary =
                     formatCount > 0 && bind.getShort(formats + Short.BYTES * Math.min(i + 1, formatCount)) != 0;
             int type = i < text.types.size() ? text.types.get(i) : 0;
-            values.add(new Value(type, isBinary, length < 0 ? null : bind.getBytes(at, at + length)));
+            addValue(values, type, isBinary, length < 0 ? null : bind.getBytes(at, at + length));
             at += Math.max(length, 0);
         }
-        return new Call(text, values);
+        return count == 0 ? new Call(text) : new Call(text, values.digest());
     }
 
     private Text definition(String name, boolean resolvesNames) {
@@ -177,14 +149,12 @@ public final class RequestContent {
         if (parse != null) {
             return parsed(parse, resolvesNames);
         }
-        return sql == null
-                ? unknown()
-                : new Text(sql, List.of(), digests(sql, 2, false)); // Without PREPARE and the name.
+        return sql == null ? unknown() : new Text(List.of(), digests(sql, 2, false)); // Without PREPARE and the name.
     }
 
     /** A text that equals no other. */
     private static Text unknown() {
-        return new Text("", List.of(), UUID.randomUUID().toString().getBytes(ISO_8859_1));
+        return new Text(List.of(), UUID.randomUUID().toString().getBytes(ISO_8859_1));
     }
 
     /** One digest for each statement. No text has a zero byte, so that marks a gap between two tokens. */

@@ -55,12 +55,6 @@ public final class Script {
                 types);
     }
 
-    /** Asks for the types of the prepared statement. */
-    Script describe() {
-        messages.appendBuffer(FrontendMessage.describe('S', STATEMENT));
-        return this;
-    }
-
     Script execute(List<byte @Nullable []> parameters) {
         return execute(FrontendMessage.BINARY, parameters, FrontendMessage.BINARY);
     }

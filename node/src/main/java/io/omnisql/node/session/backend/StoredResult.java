@@ -21,7 +21,7 @@ record StoredResult(@Nullable Buffer description, List<Buffer> rows, Buffer comp
     static final SqlError MISMATCH = SqlError.withHint(
             SqlState.INVALID_PARAMETER_VALUE,
             "the idempotency key was already used for a different request",
-            "Use a new key for each write.");
+            "Use a new key for each write. A retry must send its parameters with the same types, formats and bytes.");
 
     /** Splits what was stored, without its {@link Fingerprint}. A role can store any bytes under its own keys, so they are checked. */
     static List<StoredResult> parse(byte[] stored) {
