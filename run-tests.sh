@@ -27,7 +27,7 @@ WHAT
   sharding     tests with real routers and groups
   random-sharding
                random functions, views, roles and statements through a router; each must give a plain PostgreSQL's answer or 0A000
-  upgrade      upgrades from earlier releases, which it builds from the git history: with kills at every step, and rolling under load
+  upgrade      upgrades from earlier releases, which it builds from the git history, with kills at every step
   random-sql   random SQL on three real nodes; results and databases must be equal to those of a plain PostgreSQL
   console      the web console in headless Chromium, on a local cluster; needs Node.js 26
   tour         the commands in README.md and in the manual

@@ -37,59 +37,66 @@ class ShardedUpgradeIT {
             CREATE TABLE payment (account int REFERENCES account, id serial);
             CREATE SEQUENCE number;
             CREATE VIEW payments AS TABLE payment""";
-    private static final String ROWS = """
+    static final String ROWS = """
             SELECT a::text FROM account a UNION ALL SELECT p::text FROM payments p UNION ALL SELECT c::text FROM city c ORDER BY 1""";
     private static final String NOT_REPLAYED = "no router has replayed the history";
+    private static final String OTHER_VERSION = "it runs PostgreSQL 18, and this router 17";
 
     @Test
     void databaseIsUpgradedWholeAndNoRouterUsesAnotherVersion(@TempDir Path folder) throws Exception {
-        upgradeDatabaseOf(ReleaseBuild.LATEST, "it runs PostgreSQL 18, and this router 17", folder);
-    }
-
-    /** The refusal is what the router of this commit says about an upgraded group. */
-    static void upgradeDatabaseOf(String commit, String refusal, Path folder) throws Exception {
-        String programs = PostgresPrograms.next();
         try (var database = new TestDatabase(folder)) {
-            TestRouter released = startReleased(database, commit);
-            TestRouter old = database.addRouter(Map.of());
-            TestCluster first = database.group(1);
-            TestCluster second = database.group(2);
-            List<String> rows = old.query(ROWS);
-            assertThat(upgrade(first)).contains("REFUSED", NOT_REPLAYED);
+            TestRouter released = fill(database, ReleaseBuild.LATEST);
+            List<String> rows = released.query(ROWS);
+            restartNodes(database);
 
-            TestRouter next =
-                    database.startRouter(Map.of("postgres.version", "18", "postgres.programs-folder", programs));
-            repairHistory(database, next);
-            upgradeAndGoBack(first, next, old, released, refusal);
-            assertThat(old.query(ROWS)).isEqualTo(rows);
-
-            List.of(next, released).forEach(TestRouter::kill);
-            old.dieAfterTheDecisionOf("INSERT INTO account VALUES (0, 0), (199, 0)");
-            assertThat(upgrade(first)).contains("UPGRADED");
-            assertThat(upgrade(second)).contains("REFUSED", "is prepared");
-            next.start();
-            database.awaitNoPreparedTransactions();
-            assertThat(upgrade(second)).contains("UPGRADED");
-            next.awaitReady();
-
-            assertThat(next.query("DELETE FROM account WHERE balance = 0 RETURNING old.id"))
-                    .containsExactlyInAnyOrder("0", "199");
-            assertThat(next.query(ROWS)).isEqualTo(rows);
-            useReferenceTables(next, second);
-            useNotNullNames(next);
-            database.addGroup(
-                    1, Map.of("OMNISQL_POSTGRES_VERSION", "18", "OMNISQL_POSTGRES_PROGRAMS_FOLDER", programs));
-            next.await("/v1/groups", "\"number\":3");
-            useRangesAndSequences(next);
-            second.node(1).kill();
-            next.kill();
-            next.start();
-            next.awaitReady(); // It no longer waits for all groups.
+            upgradeDatabase(database, rows, List.of(released));
         }
     }
 
-    /** Returns the router of this commit, which has filled the database. The nodes then have the current programs. */
-    private static TestRouter startReleased(TestDatabase database, String commit) throws IOException, SQLException {
+    /**
+     * Upgrades the groups, and checks their rows.
+     *
+     * @param released the routers of the last release that still run
+     */
+    static void upgradeDatabase(TestDatabase database, List<String> rows, List<TestRouter> released) throws Exception {
+        String programs = PostgresPrograms.next();
+        TestRouter old = database.addRouter(Map.of());
+        TestCluster first = database.group(1);
+        TestCluster second = database.group(2);
+        assertThat(old.query(ROWS)).isEqualTo(rows);
+        assertThat(upgrade(first)).contains("REFUSED", NOT_REPLAYED);
+
+        TestRouter next = database.startRouter(Map.of("postgres.version", "18", "postgres.programs-folder", programs));
+        repairHistory(database, next);
+        upgradeAndGoBack(first, next, old, released);
+        assertThat(old.query(ROWS)).isEqualTo(rows);
+
+        next.kill();
+        released.forEach(TestRouter::kill);
+        old.dieAfterTheDecisionOf("INSERT INTO account VALUES (0, 0), (199, 0)");
+        assertThat(upgrade(first)).contains("UPGRADED");
+        assertThat(upgrade(second)).contains("REFUSED", "is prepared");
+        next.start();
+        database.awaitNoPreparedTransactions();
+        assertThat(upgrade(second)).contains("UPGRADED");
+        next.awaitReady();
+
+        assertThat(next.query("DELETE FROM account WHERE balance = 0 RETURNING old.id"))
+                .containsExactlyInAnyOrder("0", "199");
+        assertThat(next.query(ROWS)).isEqualTo(rows);
+        useReferenceTables(next, second);
+        useNotNullNames(next);
+        database.addGroup(1, Map.of("OMNISQL_POSTGRES_VERSION", "18", "OMNISQL_POSTGRES_PROGRAMS_FOLDER", programs));
+        next.await("/v1/groups", "\"number\":3");
+        useRangesAndSequences(next);
+        second.node(1).kill();
+        next.kill();
+        next.start();
+        next.awaitReady(); // It no longer waits for all groups.
+    }
+
+    /** Starts the nodes and a router of this commit, and returns the router when it has filled the database. */
+    static TestRouter fill(TestDatabase database, String commit) throws IOException, SQLException {
         database.useRelease(new ReleaseBuild(commit));
         database.addGroup(1, PostgresPrograms.settings());
         database.addGroup(1, PostgresPrograms.settings());
@@ -106,13 +113,17 @@ class ShardedUpgradeIT {
                 "INSERT INTO payment VALUES (150)",
                 "SELECT nextval('number')",
                 "CALL omnisql.move_range('account', 250, 2)");
+        return router;
+    }
+
+    /** Gives the nodes, and the routers that are added later, the current programs. */
+    static void restartNodes(TestDatabase database) throws IOException {
         database.useRelease(null);
         for (TestCluster group : database.groups()) {
             group.node(1).stop();
             group.useProgram(null);
             group.node(1).start();
         }
-        return router;
     }
 
     /** PostgreSQL 18 has no unlogged partitioned tables. */
@@ -128,15 +139,16 @@ class ShardedUpgradeIT {
         awaitLog(next, "group 1 can be upgraded; group 2 can be upgraded");
     }
 
-    private static void upgradeAndGoBack(
-            TestCluster first, TestRouter next, TestRouter old, TestRouter released, String refusal)
+    private static void upgradeAndGoBack(TestCluster first, TestRouter next, TestRouter old, List<TestRouter> released)
             throws IOException, SQLException {
         assertThat(upgrade(first)).contains("UPGRADED");
 
         awaitLog(next, "cause=group 2 can be upgraded");
         assertThatThrownBy(() -> next.get("/q/health/ready")).hasMessageContaining("503");
-        assertThatThrownBy(() -> old.query(ROWS)).hasMessageContaining("it runs PostgreSQL 18, and this router 17");
-        assertThatThrownBy(() -> released.query(ROWS)).hasMessageContaining(refusal);
+        assertThatThrownBy(() -> old.query(ROWS)).hasMessageContaining(OTHER_VERSION);
+        for (TestRouter router : released) {
+            assertThatThrownBy(() -> router.query(ROWS)).hasMessageContaining(OTHER_VERSION);
+        }
         assertThat(old.query("SELECT balance FROM account WHERE id = 150")).containsExactly("150");
 
         assertThat(first.node(1).order("/admin/v1/upgrade/rollback", "{}").statusCode())

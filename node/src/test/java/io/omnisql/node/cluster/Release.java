@@ -10,8 +10,6 @@ enum Release {
     STATEMENTS("40b2b763e0884c00bae26a877ffe9403b568dee9"),
     /** Its log carries SQL text and row changes. */
     ROW_CHANGES("bde4d8f243f21baddab253f45e2e6da0a99788d7"),
-    /** The release from which a rolling upgrade must work. Before a format changes, name the last commit without that change here. */
-    PREVIOUS_FORMAT("4544de1c094560a09260ccf884d5426e2d9fb581"),
     /** The first one with a router. */
     FIRST_SHARDED(ReleaseBuild.FIRST_SHARDED),
     /** Release 0.1.0. */

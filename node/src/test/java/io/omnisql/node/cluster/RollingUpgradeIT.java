@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The upgrade that continuous integration always runs. {@link OlderReleasesIT} and {@link UpgradeIT} have the others. */
+/** A cluster rolls from the last release. {@link OlderReleasesIT} and {@link UpgradeIT} have the upgrades that need a stop. */
 @Tag("long")
 @NeedsPostgres17
 class RollingUpgradeIT {

@@ -23,9 +23,9 @@ class StreamedSnapshotIT {
     private static final long SENDER_DISK_BYTES_MAX = 64L << 20;
 
     @Test
-    void snapshotsPassBetweenThisReleaseAndAnEarlierOneWithoutACopyAtTheSender(@TempDir Path folder)
+    void snapshotsPassBetweenThisReleaseAndTheLastOneWithoutACopyAtTheSender(@TempDir Path folder)
             throws IOException, SQLException {
-        try (TestCluster cluster = Upgrades.startOld(Release.FIRST_SHARDED, folder, 1)) {
+        try (TestCluster cluster = Upgrades.startOld(Release.LATEST, folder, 1)) {
             TestNode source = cluster.leader();
             cluster.execute(
                     "CREATE TABLE page (id int, v char(800) DEFAULT '') WITH (fillfactor = 10)",
@@ -35,7 +35,7 @@ class StreamedSnapshotIT {
 
             source.stop();
             cluster.startAll();
-            cluster.useProgram(Release.FIRST_SHARDED.jar());
+            cluster.useProgram(Release.LATEST.jar());
             assertNewReaderGetsAllRows(cluster, 3);
 
             assertThat(source.statusNumber("servedBytes")).isGreaterThan(SENDER_DISK_BYTES_MAX);

@@ -204,9 +204,4 @@ class UpgradeIT {
             cluster.awaitReady();
         }
     }
-
-    @Test
-    void rollingUpgradeUnderLoadLosesNothing() throws IOException, SQLException {
-        Upgrades.rollUnderLoad(Release.PREVIOUS_FORMAT, folder);
-    }
 }

@@ -65,7 +65,7 @@ final class Calls {
         return bytes;
     }
 
-    private static Buffer encode(long id, byte kind, byte[] payload) {
+    static Buffer encode(long id, byte kind, byte[] payload) {
         return Buffer.buffer(CALL_HEADER_BYTES + payload.length)
                 .appendLong(id)
                 .appendByte(kind)

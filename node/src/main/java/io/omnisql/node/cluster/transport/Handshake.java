@@ -49,7 +49,7 @@ record Handshake(Identity self, long configurationId, Addressee to, Channel chan
         return out.appendByte(channel.code());
     }
 
-    /** Earlier releases expect only the architecture. So they accept the default version, and refuse the others by name. */
+    /** The architecture alone stands for the default version. */
     private static String platform(PostgresVersion postgres) {
         return postgres == PostgresVersion.DEFAULT ? ARCHITECTURE : ARCHITECTURE + " with PostgreSQL " + postgres;
     }

@@ -31,6 +31,7 @@ final class PeerConnection implements PeerSocket.Events {
     private final AtomicBoolean hasGap = new AtomicBoolean();
     private volatile boolean closed;
     private volatile boolean hasFailed;
+    private volatile boolean wasUp;
     private volatile @Nullable PeerSocket link;
     private @Nullable NetSocket attempt; // The latest connection; event loop only.
     private int failures; // Event loop only.
@@ -56,6 +57,11 @@ final class PeerConnection implements PeerSocket.Events {
 
     boolean isUp() {
         return link != null;
+    }
+
+    /** Whether the peer has ever passed the handshake and the {@link ReleaseCheck}. */
+    boolean wasUp() {
+        return wasUp;
     }
 
     /** Whether the first attempt to connect has ended. */
@@ -135,6 +141,7 @@ final class PeerConnection implements PeerSocket.Events {
         attempt = socket;
         transport
                 .greet(socket, new Handshake.Addressee(peer, where.incarnation()), channel)
+                .compose(ReleaseCheck::run)
                 .onSuccess(this::onUp)
                 .onFailure(this::onRefused);
     }
@@ -164,6 +171,7 @@ final class PeerConnection implements PeerSocket.Events {
         socket.establish(transport.traffic().of(peer), this);
         failures = 0;
         hasGap.set(false);
+        wasUp = true;
         link = socket;
         transport.refusals().forget("node " + peer);
         LOG.infof("Peer link up: peer=%s channel=%s", peer, channel);

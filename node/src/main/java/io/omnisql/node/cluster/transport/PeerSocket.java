@@ -78,6 +78,11 @@ final class PeerSocket {
         parser.widen(bytes + MutualAuthentication.PROOF_BYTES, bytes + MutualAuthentication.PROOF_BYTES);
     }
 
+    /** Passes the further events of the handshake to its next step. */
+    void continueHandshake(Events step) {
+        events = step;
+    }
+
     /** Ends the handshake. Frames may now be as large as the settings allow, and the time limit counts from the last byte. */
     void establish(Traffic.Tally counts, Events link) {
         events = link;

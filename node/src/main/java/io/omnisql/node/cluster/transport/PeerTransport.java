@@ -234,7 +234,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
 
     /**
      * Opens a connection for the session of one SQL client, which this node has authenticated. Call it on the event loop that will
-     * serve the connection, and set the handlers as soon as the future completes.
+     * serve the connection, and set the handlers as soon as the future completes. Fails until the first link to the peer is up.
      */
     public Future<NetSocket> openSession(NodeId peer) {
         return openConnection(peer, Channel.SESSION);
@@ -249,7 +249,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
         Lines known = lines.get(peer);
         TransportContext common = context;
 
-        if (known == null || common == null) {
+        if (known == null || common == null || !known.bulk.wasUp()) {
             return Future.failedFuture(new IOException("Node " + peer + " is not connected to node " + self.node()));
         }
         var addressee = new Handshake.Addressee(peer, known.where.incarnation());

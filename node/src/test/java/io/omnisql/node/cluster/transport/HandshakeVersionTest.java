@@ -30,7 +30,7 @@ class HandshakeVersionTest {
     }
 
     @Test
-    void defaultVersionNamesOnlyTheArchitectureAsEarlierReleasesExpect() throws IOException {
+    void defaultVersionNamesOnlyTheArchitecture() throws IOException {
         var in = new Cursor(helloOf(PostgresVersion.DEFAULT).encode());
         long _ = in.nextLong();
         short _ = in.nextShort();

@@ -36,8 +36,15 @@ class PeerCallsTest {
         nodes.close();
     }
 
+    private PeerTransport startTwo(PeerCalls.Handler handler) throws IOException {
+        PeerCalls.Handler withProgress = (from, kind, payload) -> kind == PeerCalls.Kind.PROGRESS
+                ? CompletableFuture.completedStage(TestNodes.PROGRESS)
+                : handler.handle(from, kind, payload);
+        return nodes.start(TestNodes.identity(2), nodes.settings(2), new RecordingInbox(), withProgress);
+    }
+
     private PeerTransport connectTo(PeerCalls.Handler handler) throws IOException {
-        nodes.start(TestNodes.identity(2), nodes.settings(2), new RecordingInbox(), handler);
+        startTwo(handler);
         PeerTransport one = nodes.start(1, inbox);
         TestNodes.awaitConnected(one, 2);
         return one;
@@ -62,11 +69,11 @@ class PeerCallsTest {
         for (int round = 0; round < 50; round++) {
             List<CompletionStage<byte[]>> calls = new ArrayList<>();
             for (byte i = 0; i < 8; i++) {
-                calls.add(one.call(TWO, PeerCalls.Kind.PROGRESS, new byte[] {i}, LONG));
+                calls.add(one.call(TWO, PeerCalls.Kind.ANCHOR_READ, new byte[] {i}, LONG));
             }
             for (byte i = 0; i < 8; i++) {
                 assertThat(calls.get(i).toCompletableFuture().get(10, TimeUnit.SECONDS))
-                        .containsExactly(1, PeerCalls.Kind.PROGRESS.name().length(), i * 2);
+                        .containsExactly(1, PeerCalls.Kind.ANCHOR_READ.name().length(), i * 2);
             }
         }
     }
@@ -86,13 +93,13 @@ class PeerCallsTest {
     @Test
     void failedHandlerFailsTheCall() throws Exception {
         PeerTransport one = connectTo((from, kind, payload) -> switch (kind) {
-            case PROGRESS -> CompletableFuture.failedStage(new IllegalStateException("no progress yet"));
+            case ANCHOR_READ -> CompletableFuture.failedStage(new IllegalStateException("no anchor yet"));
             default -> throw new IllegalArgumentException("cannot read this");
         });
 
-        assertThat(failureOf(one.call(TWO, PeerCalls.Kind.PROGRESS, new byte[0], LONG)))
+        assertThat(failureOf(one.call(TWO, PeerCalls.Kind.ANCHOR_READ, new byte[0], LONG)))
                 .isInstanceOf(IOException.class)
-                .hasMessage("The peer failed: no progress yet");
+                .hasMessage("The peer failed: no anchor yet");
         assertThat(failureOf(one.call(TWO, PeerCalls.Kind.READ_INDEX, new byte[0], LONG)))
                 .isInstanceOf(IOException.class)
                 .hasMessage("The peer failed: cannot read this");
@@ -103,7 +110,7 @@ class PeerCallsTest {
         CompletableFuture<byte[]> late = new CompletableFuture<>();
         PeerTransport one = connectTo((from, kind, payload) -> late);
 
-        Throwable failure = failureOf(one.call(TWO, PeerCalls.Kind.PROGRESS, new byte[0], Duration.ofMillis(100)));
+        Throwable failure = failureOf(one.call(TWO, PeerCalls.Kind.ANCHOR_READ, new byte[0], Duration.ofMillis(100)));
         late.complete(new byte[1]);
 
         assertThat(failure).isInstanceOf(TimeoutException.class).hasMessage("No answer within 100 ms");
@@ -112,21 +119,20 @@ class PeerCallsTest {
     @Test
     void brokenConnectionFailsItsCallsImmediately() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
-        PeerTransport two =
-                nodes.start(TestNodes.identity(2), nodes.settings(2), new RecordingInbox(), (from, kind, payload) -> {
-                    asked.countDown();
-                    return new CompletableFuture<>();
-                });
+        PeerTransport two = startTwo((from, kind, payload) -> {
+            asked.countDown();
+            return new CompletableFuture<>();
+        });
         PeerTransport one = nodes.start(1, inbox);
         TestNodes.awaitConnected(one, 2);
-        CompletionStage<byte[]> call = one.call(TWO, PeerCalls.Kind.PROGRESS, new byte[0], LONG);
+        CompletionStage<byte[]> call = one.call(TWO, PeerCalls.Kind.ANCHOR_READ, new byte[0], LONG);
         assertThat(asked.await(10, TimeUnit.SECONDS)).isTrue();
 
         two.close();
 
         assertThat(failureOf(call)).isInstanceOf(IOException.class).hasMessageContaining("link to the peer broke");
         RecordingInbox.await(() -> one.connectedPeers().isEmpty());
-        assertThat(failureOf(one.call(TWO, PeerCalls.Kind.PROGRESS, new byte[0], LONG)))
+        assertThat(failureOf(one.call(TWO, PeerCalls.Kind.ANCHOR_READ, new byte[0], LONG)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no link");
     }
@@ -141,20 +147,20 @@ class PeerCallsTest {
         });
         List<CompletionStage<byte[]>> calls = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            calls.add(one.call(TWO, PeerCalls.Kind.PROGRESS, new byte[0], LONG));
+            calls.add(one.call(TWO, PeerCalls.Kind.ANCHOR_READ, new byte[0], LONG));
         }
         RecordingInbox.await(() -> held.size() == 8);
 
-        assertThat(failureOf(one.call(TWO, PeerCalls.Kind.PROGRESS, new byte[0], LONG)))
+        assertThat(failureOf(one.call(TWO, PeerCalls.Kind.ANCHOR_READ, new byte[0], LONG)))
                 .hasMessage("8 requests already wait for an answer");
 
         held.forEach(answer -> answer.complete(new byte[] {5}));
         for (CompletionStage<byte[]> call : calls) {
             assertThat(call.toCompletableFuture().get(10, TimeUnit.SECONDS)).containsExactly(5);
         }
-        assertThat(failureOf(one.call(TWO, PeerCalls.Kind.PROGRESS, new byte[64 << 20], LONG)))
+        assertThat(failureOf(one.call(TWO, PeerCalls.Kind.ANCHOR_READ, new byte[64 << 20], LONG)))
                 .hasMessageContaining("A request of");
-        assertThat(failureOf(one.call(new NodeId(9), PeerCalls.Kind.PROGRESS, new byte[0], LONG)))
+        assertThat(failureOf(one.call(new NodeId(9), PeerCalls.Kind.ANCHOR_READ, new byte[0], LONG)))
                 .hasMessage("Node 9 is not connected to node 1");
     }
 }

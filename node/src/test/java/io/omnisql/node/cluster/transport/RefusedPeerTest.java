@@ -216,8 +216,29 @@ class RefusedPeerTest {
         }
     }
 
-    /** Accepts one connection of node 1 as node 2. */
+    @Test
+    void peerOfAReleaseBeforeTheLastGetsTheReasonButNeitherLinkNorSession() throws IOException {
+        try (ServerSocket listening = listenAsNodeTwo()) {
+            PeerTransport one = nodes.start(1, inbox);
+            try (RawPeer old = accept(listening, new byte[Long.BYTES])) {
+                assertThat(old.read(FrameKind.REFUSAL).toString()).contains("before 0.2.0", "stop all nodes");
+                assertThat(old.isEnded()).isTrue();
+            }
+            assertThat(inbox.reconnections(TWO)).isZero();
+            assertThat(one.openSession(TWO).failed()).isTrue();
+
+            try (RawPeer _ = accept(listening)) {
+                RecordingInbox.await(() -> inbox.reconnections(TWO) == 1);
+            }
+        }
+    }
+
     private static RawPeer accept(ServerSocket listening) throws IOException {
+        return accept(listening, TestNodes.PROGRESS);
+    }
+
+    /** Accepts one connection of node 1 as node 2, and answers its request for progress. */
+    private static RawPeer accept(ServerSocket listening, byte[] progress) throws IOException {
         while (true) {
             RawPeer dialled = new RawPeer(listening.accept());
             Handshake hello = Handshake.decode(dialled.accept(TestNodes.SECRET, FrameKind.HELLO));
@@ -225,6 +246,8 @@ class RefusedPeerTest {
                 dialled.writeProven(
                         FrameKind.HELLO,
                         new Handshake(TestNodes.identity(2), 1, addressee(ONE), Channel.BULK).encode());
+                long id = dialled.read(FrameKind.CALL).getLong(0);
+                dialled.write(FrameKind.ANSWER, Calls.encodeAnswer(id, progress));
                 return dialled;
             }
             dialled.close();

@@ -27,6 +27,9 @@ final class TestNodes implements AutoCloseable {
 
     static final DiscoveryService.Handler ECHO = request -> request;
 
+    /** The answer to a request for progress, which passes the {@link ReleaseCheck}: an index and a time. */
+    static final byte[] PROGRESS = new byte[2 * Long.BYTES];
+
     final Vertx vertx = Vertx.vertx();
     final SortedMap<NodeId, SocketAddress> addresses = new TreeMap<>();
     private final List<PeerTransport> transports = new ArrayList<>();
