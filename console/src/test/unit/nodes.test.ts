@@ -9,8 +9,8 @@ const clusterWith = (more: object) =>
     nodes: [{ id: 1, member: true, reachable: true, report: { problem: null, postgres: "primary", caughtUp: true, links: [], ...more } }],
   }) as unknown as Cluster;
 
-it("counts a node of an earlier release as having no warnings", () => {
-  assert.equal(healthOf(clusterWith({})).text, "Healthy");
+it("is healthy while no node has a warning", () => {
+  assert.equal(healthOf(clusterWith({ warnings: [] })).text, "Healthy");
 });
 
 it("is not healthy while a node has a warning", () => {

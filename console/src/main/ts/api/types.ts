@@ -55,8 +55,8 @@ export interface Report {
   readonly uptimeSeconds: number;
   readonly postgres: "starting" | "standby" | "promoting" | "primary" | "rejoining";
   readonly problem: string | null;
-  /** Conditions that need a person, although the node serves. Earlier releases report none. */
-  readonly warnings?: readonly { readonly kind: string; readonly message: string }[];
+  /** Conditions that need a person, although the node serves. */
+  readonly warnings: readonly { readonly kind: string; readonly message: string }[];
   readonly draining: boolean;
   readonly caughtUp: boolean;
   readonly links: readonly number[];
@@ -64,15 +64,13 @@ export interface Report {
   readonly lagEntries: number;
   readonly lagBytes: number;
   readonly sqlConnections: number;
-  /** Earlier releases report none. */
-  readonly backends?: number;
-  readonly waitingForBackend?: number;
-  readonly pinnedSessions?: number;
-  /** The gateways that are connected to the node, and their SQL clients. Earlier releases report none. */
-  readonly gateways?: number;
-  readonly gatewayClients?: number;
-  /** Earlier releases report none. */
-  readonly slots?: readonly Slot[];
+  readonly backends: number;
+  readonly waitingForBackend: number;
+  readonly pinnedSessions: number;
+  /** The gateways that are connected to the node, and their SQL clients. */
+  readonly gateways: number;
+  readonly gatewayClients: number;
+  readonly slots: readonly Slot[];
   readonly history: History;
 }
 

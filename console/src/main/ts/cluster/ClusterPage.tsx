@@ -91,7 +91,7 @@ function Gateways({ cluster }: { cluster: Cluster }) {
       <DataTable label="Gateways" headings={["Connected", "SQL connections"]}>
         <tr>
           <td>{formatCount(report.gateways)}</td>
-          <td>{formatCount(report.gatewayClients ?? 0)}</td>
+          <td>{formatCount(report.gatewayClients)}</td>
         </tr>
       </DataTable>
     </Card>

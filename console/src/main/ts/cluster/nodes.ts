@@ -45,7 +45,7 @@ export function conditionOf({ reachable, report }: ClusterNode): Verdict {
   const transitions = { starting: "Starting", promoting: "Promoting", rejoining: "Rejoining", primary: undefined, standby: undefined };
   const transition = transitions[report.postgres] ?? (report.caughtUp ? undefined : "Catching up");
   if (transition) return { text: transition, tone: "warning" };
-  return report.warnings?.length ? { text: "Warning", tone: "warning" } : { text: "Ready", tone: "good" };
+  return report.warnings.length ? { text: "Warning", tone: "warning" } : { text: "Ready", tone: "good" };
 }
 
 /** The warnings of the nodes that answer, each with the name of its node. */

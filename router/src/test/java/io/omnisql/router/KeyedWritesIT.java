@@ -87,7 +87,7 @@ class KeyedWritesIT {
     void keyFollowsItsRowWhenTheTableIsSharded() throws SQLException {
         create("sharded");
         List<String> first = insert("sharded", 150);
-        router.execute("SELECT pg_omnisql.store_result('forged', 'T is no description', true)");
+        router.execute("SELECT pg_omnisql.store_result('forged', 'T is no description', true, now(), now())");
 
         router.execute("CALL omnisql.shard_table('sharded', 'key', '{100}')");
 

@@ -15,8 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a {@link BackupRequest} to a node, which may be this one. It travels as a request for progress with a payload, because a node of
- * an earlier version would close its link after a new kind of request.
+ * Carries a {@link BackupRequest} to a node, which may be this one. It travels as a request for progress with a payload.
  */
 record BackupCalls(NodeId self, PeerCalls peers, Receiver receiver) {
     /** The first byte of a request and of its answer. */

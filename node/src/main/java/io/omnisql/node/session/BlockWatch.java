@@ -33,7 +33,7 @@ final class BlockWatch {
     /** A request that ends with this write and a Sync goes to the target. Returns what it may log; null for nothing. */
     @Nullable
     Watch write(Target target, Statement write) {
-        if (begun == null && target.marksCommits() && target.server() instanceof Server.OfTerm primary) {
+        if (begun == null && target.server() instanceof Server.OfTerm primary) {
             begun = new Begun(target, replication.watch(primary.term()), System.nanoTime());
         }
         return begun != null && begun.serves(target)

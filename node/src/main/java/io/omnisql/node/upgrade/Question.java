@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A discovery request about upgrades, so that it also reaches nodes that are stopped or run another version. Earlier releases refuse it. */
+/** A discovery request about upgrades, so that it also reaches nodes that are stopped or run another version. */
 @JsonPropertyOrder("majorUpgrade")
 record Question(Kind majorUpgrade, @Nullable Attempt attempt) {
     static final Question STATE = new Question(Kind.STATE, null);

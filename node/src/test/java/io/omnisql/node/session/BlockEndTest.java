@@ -235,7 +235,6 @@ class BlockEndTest {
         });
     }
 
-    /** A leader of an earlier release would take a request with an id for a write in autocommit mode, and commit it. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void replaySendsNoId(boolean isThin) throws SQLException {

@@ -24,7 +24,7 @@ public final class Scripts {
                 "group/moves.sql");
     }
 
-    /** What a group gets again with each revision. It must also work with earlier routers. */
+    /** What a group gets again with each revision. It must also work with the routers of the last release. */
     public static String ofRevision() throws IOException {
         return read(
                 "common/refusals.sql",

@@ -136,7 +136,7 @@ public final class ReferenceTables {
             }
         }
         inAllGroups(tables, isShared, work);
-        // Earlier routers and new groups lack that function, and skip the step.
+        // New groups lack that function, and skip the step.
         String call = "SELECT omnisql.note_references(%s, %s)".formatted(Sql.literal(Sql.array(tables)), isShared);
         history.accept(new HistoryEntry.Step(
                 "SELECT omnisql.run_all(ARRAY[%s]) WHERE pg_catalog.to_regproc('omnisql.note_references') IS NOT NULL"

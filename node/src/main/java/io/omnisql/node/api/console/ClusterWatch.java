@@ -30,10 +30,7 @@ final class ClusterWatch {
     private static final Duration AGE_MAX = Duration.ofMillis(1_950);
     private static final Duration ANSWER_MAX = Duration.ofMillis(800);
 
-    /**
-     * A node asks for a report with a request for progress that has a payload. A node of an earlier version would close its link after a new
-     * kind of request; this one it answers with its progress.
-     */
+    /** A node asks for a report with a request for progress that has a payload. */
     private static final byte[] REPORT_REQUEST = {1};
 
     private final OwnNode own;
@@ -54,7 +51,7 @@ final class ClusterWatch {
             List<Node> nodes,
             List<EventLog.Event> events) {}
 
-    /** A member, a learner or a read replica, and its latest report. A node of an earlier version has none. */
+    /** A member, a learner or a read replica, and its latest report. A node that starts has none. */
     record Node(
             long id,
             boolean member,
@@ -132,7 +129,7 @@ final class ClusterWatch {
                 .completeOnTimeout(Optional.empty(), ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Null for the answer of a node that starts or has an earlier version. */
+    /** Null for the answer of a node that starts. */
     private static @Nullable String decode(byte[] answer) {
         try {
             var _ = Json.read(answer, AnyObject.class);

@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Puts a {@link Question} to all nodes, and answers it for this one. It travels as a request for progress with a payload, because a node of
- * an earlier release would close its link after a new kind of request. Thread-safe.
+ * Puts a {@link Question} to all nodes, and answers it for this one. It travels as a request for progress with a payload.
+ * Thread-safe.
  */
 final class InsightCalls {
     /** The first byte of a question and of its answer. */

@@ -47,7 +47,7 @@ public record ClusterSessions(
     private static final Duration MEMBERS_ANSWER_MAX = Duration.ofMillis(1_600);
     private static final Executor THREADS = Thread::startVirtualThread;
 
-    /** The first bytes of requests for progress that ask for sessions. Any query but that for all follows. A node of release 0.1.0 would close its link after a new kind of request. */
+    /** The first bytes of requests for progress that ask for sessions. Any query but that for all follows. */
     private static final byte OWN = 's';
 
     private static final byte ALL = 'S';
@@ -131,7 +131,7 @@ public record ClusterSessions(
                 unasked.addAll(found.neighbours);
             });
             if (part.isEmpty()) {
-                gaps.add(new Gap(node, answer.join().isEmpty() ? "it does not answer" : "it has an earlier release"));
+                gaps.add(new Gap(node, "it does not answer"));
             }
         });
         unasked.removeAll(answers.keySet());

@@ -144,7 +144,7 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
     private CompletableFuture<String> call(NodeId leader, @Nullable NodeId to, boolean isImmediate) {
         byte[] request = ByteBuffer.allocate(Long.BYTES + 1)
                 .putLong(to == null ? 0 : to.value())
-                .put((byte) (isImmediate ? 1 : 0)) // Earlier releases neither send nor read it.
+                .put((byte) (isImmediate ? 1 : 0))
                 .array();
         return peers.call(leader, PeerCalls.Kind.HAND_OVER, request, ATTEMPT)
                 .thenApply(answer -> new String(answer, StandardCharsets.UTF_8))
@@ -176,7 +176,6 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
     /** Answers a peer's request to transfer the leadership of this node. */
     public byte[] answer(byte[] request) {
         long to = ByteBuffer.wrap(request).getLong();
-        return begin(to == 0 ? null : new NodeId(to), request.length > Long.BYTES && request[Long.BYTES] != 0)
-                .getBytes(StandardCharsets.UTF_8);
+        return begin(to == 0 ? null : new NodeId(to), request[Long.BYTES] != 0).getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -7,7 +7,6 @@ import io.omnisql.omnipaxos.Status;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -64,11 +63,9 @@ public final class Progress {
                 .array();
     }
 
-    /** The peer's clock in its {@link #answer}; empty for an earlier release. */
-    public static Optional<Instant> timeIn(byte[] answer) {
-        return answer.length < 2 * Long.BYTES
-                ? Optional.empty()
-                : Optional.of(Instant.ofEpochMilli(ByteBuffer.wrap(answer).getLong(Long.BYTES)));
+    /** The peer's clock in its {@link #answer}. */
+    public static Instant timeIn(byte[] answer) {
+        return Instant.ofEpochMilli(ByteBuffer.wrap(answer).getLong(Long.BYTES));
     }
 
     /** Number of entries that this node or a member knows to be decided and that this node has not executed. */

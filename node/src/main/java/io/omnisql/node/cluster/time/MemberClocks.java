@@ -34,14 +34,13 @@ public final class MemberClocks {
     private final Map<NodeId, Reading> readings = new ConcurrentHashMap<>();
     private final SoleClock sole;
 
-    /** The time is empty for a member of a release that does not tell it. */
-    private record Reading(Optional<Instant> time, long nanos) {
+    private record Reading(Instant time, long nanos) {
         boolean isYoungerThan(Duration age) {
             return System.nanoTime() - nanos < age.toNanos();
         }
 
         Optional<Instant> now() {
-            return time.filter(_ -> isYoungerThan(AGE_MAX)).map(then -> then.plusNanos(System.nanoTime() - nanos));
+            return isYoungerThan(AGE_MAX) ? Optional.of(time.plusNanos(System.nanoTime() - nanos)) : Optional.empty();
         }
     }
 

@@ -75,7 +75,7 @@ final class Comparison {
         return mayHaveSurplus;
     }
 
-    /** The known {@link Surplus} of these members. Those of earlier versions know none, and stay in the comparison. */
+    /** The known {@link Surplus} of these members. */
     Map<NodeId, Question.Pages> surplusOf(Set<NodeId> witnesses) {
         return calls.ask(witnesses, new Question.GetSurplus(), Question.Pages.class, ANSWER_MAX);
     }

@@ -17,8 +17,7 @@ import java.util.concurrent.Semaphore;
 import org.jboss.logging.Logger;
 
 /**
- * Carries a {@link Question} to a member. It travels as a request for progress with a payload, because a node of an earlier version would
- * close its link after a new kind of request. Thread-safe.
+ * Carries a {@link Question} to a member. It travels as a request for progress with a payload. Thread-safe.
  */
 final class DamageCalls {
     private static final Logger LOG = Logger.getLogger(DamageCalls.class);
@@ -35,7 +34,7 @@ final class DamageCalls {
         this.peers = peers;
     }
 
-    /** Asks the members at once, and returns the answers that arrive in time. Members of earlier versions give none. */
+    /** Asks the members at once, and returns the answers that arrive in time. */
     <T> Map<NodeId, T> ask(Collection<NodeId> members, Question question, Class<T> type, Duration timeout) {
         byte[] payload = encode(question);
         Map<NodeId, CompletionStage<byte[]>> calls = new HashMap<>();
@@ -91,9 +90,6 @@ final class DamageCalls {
     }
 
     private static <T> T decode(byte[] bytes, Class<T> type) throws IOException {
-        if (!isMarked(bytes)) {
-            throw new IOException("The member has an earlier version");
-        }
         return Json.read(Arrays.copyOfRange(bytes, 1, bytes.length), type);
     }
 }

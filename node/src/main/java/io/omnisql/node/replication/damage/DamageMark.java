@@ -35,7 +35,7 @@ public final class DamageMark {
     private volatile @Nullable Disagreement disagreement;
     private boolean isStored = true; // Guarded by this.
 
-    /** The contents of the file. Earlier releases read it only without a surplus. */
+    /** The contents of the file. */
     record Stored(
             List<Finding> findings,
 

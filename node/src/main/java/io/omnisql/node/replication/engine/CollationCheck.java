@@ -89,7 +89,7 @@ final class CollationCheck {
                 : new byte[0];
     }
 
-    /** Takes the leader's {@link #answer}. Earlier releases always answer with nothing. */
+    /** Takes the leader's {@link #answer}. */
     void received(byte[] answer) {
         if (answer.length > 0) {
             ofPrimary = new Received(CollationReport.decode(answer), System.nanoTime());

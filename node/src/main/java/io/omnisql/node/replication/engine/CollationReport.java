@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 /**
  * The versions of collations that a node has, as the primary tells them to the standbys.
  *
- * @param samples for each library PostgreSQL's letter, and the version of its first collation. Earlier releases have only these
+ * @param samples for each library PostgreSQL's letter, and the version of its first collation
  * @param inUse the actual version for each locale in use
  */
 record CollationReport(List<String> samples, Map<String, String> inUse) {
-    /** Earlier releases take it for the letter of a library that no database uses. */
+    /** Begins the line of a locale in use. */
     private static final String MARK = "#";
 
     private static final int LOCALES_MAX = 200;

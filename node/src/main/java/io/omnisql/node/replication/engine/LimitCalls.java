@@ -11,8 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks a member for the value that its settings give a limit. The question travels as a request for progress with a payload, because a
- * node of an earlier release would close its link after a new kind of request.
+ * Asks a member for the value that its settings give a limit. The question travels as a request for progress with a payload.
  */
 public final class LimitCalls {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
@@ -24,14 +23,11 @@ public final class LimitCalls {
 
     private LimitCalls() {}
 
-    /** Returns the highest value for a member of an earlier release, which answers something else. */
     static int configuredAt(PeerCalls peers, NodeId member, String name) throws IOException {
         byte[] question = ((char) MARK + name).getBytes(StandardCharsets.US_ASCII);
         byte[] answer = Blocking.await(
                 peers.call(member, PeerCalls.Kind.PROGRESS, question, ANSWER_MAX), ANSWER_MAX, "No answer");
-        return answer.length == ANSWER_BYTES && answer[0] == MARK
-                ? ByteBuffer.wrap(answer).getInt(1)
-                : Integer.MAX_VALUE;
+        return ByteBuffer.wrap(answer).getInt(1);
     }
 
     /** A handler that answers the leader's questions, and passes all other requests on. */

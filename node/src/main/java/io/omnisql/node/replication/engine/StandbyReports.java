@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** The leader's view of the other nodes' standbys, from the reports that they send several times a second. Thread-safe. */
 final class StandbyReports {
@@ -46,10 +45,8 @@ final class StandbyReports {
      * @param isHealthy whether its disk and its PostgreSQL work
      * @param replayed how far its PostgreSQL has the WAL; 0 if it has no data or does not know yet
      * @param xmin the oldest transaction that its queries need; 0 for none
-     * @param anchor earlier releases neither send nor read it
-     * @param fitness null from an earlier release, which also ignores it
-     * @param endedTerm the id of the last term whose lease it has given up; requires a {@code fitness}. Earlier releases ignore it, as
-     *     long as both together have fewer bytes than an anchor
+     * @param anchor has no bytes if there is none, so the later fields together must have fewer bytes than an anchor
+     * @param endedTerm the id of the last term whose lease it has given up. Release 0.2.0 neither sends nor reads it
      */
     record Report(
             boolean canLead,
@@ -57,27 +54,20 @@ final class StandbyReports {
             long replayed,
             long xmin,
             AnchorReport anchor,
-            @Nullable Fitness fitness,
+            Fitness fitness,
             OptionalLong endedTerm) {
-        private static final int BYTES = 2 + 2 * Long.BYTES;
-
-        Report(boolean canLead, boolean isHealthy, long replayed, long xmin) {
-            this(canLead, isHealthy, replayed, xmin, AnchorReport.NONE, null, OptionalLong.empty());
-        }
+        private static final int BYTES = 2 + 2 * Long.BYTES + Fitness.BYTES;
 
         byte[] encode() {
             byte[] ofAnchor = anchor.encode();
-            int optionalBytes = (fitness == null ? 0 : Fitness.BYTES) + (endedTerm.isEmpty() ? 0 : Long.BYTES);
-            var bytes = new byte[BYTES + ofAnchor.length + optionalBytes];
+            var bytes = new byte[BYTES + ofAnchor.length + (endedTerm.isEmpty() ? 0 : Long.BYTES)];
             ByteBuffer out = ByteBuffer.wrap(bytes)
                     .put((byte) (canLead ? 1 : 0))
                     .put((byte) (isHealthy ? 1 : 0))
                     .putLong(replayed)
                     .putLong(xmin)
                     .put(ofAnchor);
-            if (fitness != null) {
-                fitness.encode(out);
-            }
+            fitness.encode(out);
             endedTerm.ifPresent(out::putLong);
             return bytes;
         }
@@ -117,14 +107,13 @@ final class StandbyReports {
         return mostAdvanced(members, report -> report.isHealthy && report.anchor.coverage() == coverage, nowNanos);
     }
 
-    /** Those of these nodes that are healthy, could lead now and report their fitness. */
+    /** Those of these nodes that are healthy and could lead now. */
     synchronized List<LeaderComparison.Follower> followers(Collection<NodeId> members, long nowNanos) {
         List<LeaderComparison.Follower> followers = new ArrayList<>();
         reports.forEach((node, last) -> {
-            Fitness fitness = last.report.fitness;
             boolean isFresh = members.contains(node) && nowNanos - last.nanos <= FRESH_NANOS;
-            if (isFresh && fitness != null && last.report.canLead && last.report.isHealthy) {
-                followers.add(new LeaderComparison.Follower(node, fitness, last.report.replayed));
+            if (isFresh && last.report.canLead && last.report.isHealthy) {
+                followers.add(new LeaderComparison.Follower(node, last.report.fitness, last.report.replayed));
             }
         });
         return followers;

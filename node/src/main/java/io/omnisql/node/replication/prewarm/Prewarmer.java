@@ -24,7 +24,7 @@ import org.jboss.logging.Logger;
 
 /**
  * Runs one {@link Sweep} after another at a follower, and answers those of other members. A question names a file, and travels as a request
- * for progress, because a node of an earlier release would close its link after a new kind of request.
+ * for progress.
  */
 public final class Prewarmer {
     private static final Logger LOG = Logger.getLogger(Prewarmer.class);
@@ -99,9 +99,6 @@ public final class Prewarmer {
         byte[] question = marked(file.getBytes(StandardCharsets.US_ASCII));
         byte[] answer = Blocking.await(
                 peers.call(leader, PeerCalls.Kind.PROGRESS, question, ANSWER_MAX), ANSWER_MAX, "No answer");
-        if (!isMarked(answer)) {
-            throw new IOException("The leader has an earlier release");
-        }
         return BitSet.valueOf(ByteBuffer.wrap(answer, 1, answer.length - 1));
     }
 

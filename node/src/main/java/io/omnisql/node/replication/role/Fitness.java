@@ -3,7 +3,6 @@ package io.omnisql.node.replication.role;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How well a member would serve as the leader.
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasResigned whether it has lately handed the leadership over because of its disk
  */
 public record Fitness(int links, Duration flush, boolean hasResigned) {
-    /** Earlier releases ignore these bytes as long as they are fewer than those of a report on an anchor. */
+    /** The length of its encoding. */
     public static final int BYTES = 2 + Integer.BYTES;
 
     /** Writes {@link #BYTES} bytes. */
@@ -22,11 +21,8 @@ public record Fitness(int links, Duration flush, boolean hasResigned) {
         out.put((byte) links).put((byte) (hasResigned ? 1 : 0)).putInt((int) micros);
     }
 
-    /** Null if the sender is of an earlier release. */
-    public static @Nullable Fitness decode(ByteBuffer in) {
-        if (in.remaining() < BYTES) {
-            return null;
-        }
+    /** Reads what {@link #encode} has written. */
+    public static Fitness decode(ByteBuffer in) {
         int links = Byte.toUnsignedInt(in.get());
         boolean hasResigned = in.get() != 0;
         return new Fitness(links, Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(in.getInt())), hasResigned);

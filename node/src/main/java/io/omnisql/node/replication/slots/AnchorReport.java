@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * @param freeBytes on the disk that keeps the anchor's WAL
  */
 public record AnchorReport(Coverage coverage, long position, long catalogXmin, long freeBytes) {
-    /** Of a node that keeps no anchor: a read replica, an earlier release, or one with a lower wal_level. */
+    /** Of a node that keeps no anchor: a read replica, or one with a lower wal_level. */
     public static final AnchorReport NONE = new AnchorReport(Coverage.UNKNOWN, 0, 0, 0);
 
     private static final int BYTES = 1 + 3 * Long.BYTES;

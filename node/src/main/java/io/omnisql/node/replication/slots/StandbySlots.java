@@ -143,7 +143,7 @@ final class StandbySlots implements SlotRole {
         repairNanos += Math.max(0, System.nanoTime() + delay.toNanos() - repairNanos);
     }
 
-    /** Only the leader that has written the table is asked, because an earlier release ends the link at an unknown request. */
+    /** Only the leader that has written the table is asked. */
     private void repair(Anchor.Positions own, int timeline) throws IOException {
         LogPoint point = progress.decided().point();
         Term term = point.term();

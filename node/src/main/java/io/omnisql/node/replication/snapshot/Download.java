@@ -3,7 +3,6 @@ package io.omnisql.node.replication.snapshot;
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.replication.snapshot.SnapshotCodec.ReadAnswer;
-import io.omnisql.node.replication.snapshot.StreamChecksum.Algorithm;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +36,7 @@ final class Download extends InputStream {
     private final CountDownLatch closed;
     private final AtomicLong bytes = new AtomicLong();
     private long id;
-    private StreamChecksum checksum = StreamChecksum.of(Algorithm.CRC_32C);
+    private final StreamChecksum checksum = new StreamChecksum();
     private ByteBuffer part = ByteBuffer.allocate(0);
 
     /** The next part is on its way while the caller writes this one. */
@@ -65,11 +64,10 @@ final class Download extends InputStream {
 
     /** Asks the peer for the snapshot. Must be called before the first read. */
     void open() throws IOException {
-        byte[] request = SnapshotCodec.encode(new SnapshotCodec.OpenRequest(minimumIndex, Algorithm.CRC_32C));
+        byte[] request = SnapshotCodec.encode(new SnapshotCodec.OpenRequest(minimumIndex));
         SnapshotCodec.Opened opened =
                 SnapshotCodec.decodeOpened(await(peers.call(peer, PeerCalls.Kind.SNAPSHOT_OPEN, request, ANSWER_MAX)));
         id = opened.id();
-        checksum = StreamChecksum.of(opened.algorithm());
     }
 
     @Override

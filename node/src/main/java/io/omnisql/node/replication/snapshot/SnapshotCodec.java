@@ -1,7 +1,6 @@
 package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.cluster.membership.Json;
-import io.omnisql.node.replication.snapshot.StreamChecksum.Algorithm;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -15,24 +14,20 @@ final class SnapshotCodec {
     private static final byte NOT_YET = 1;
     private static final byte END = 2;
 
-    /** The last field of an {@link OpenRequest} and of {@link Opened}. Release 0.0.3 ignores it, and sends none. */
+    /** The last field of an {@link OpenRequest} and of {@link Opened}. Without it, release 0.2.0 uses another checksum. */
     private static final byte WITH_CRC = 1;
 
     private SnapshotCodec() {}
 
     /** Requests a snapshot of at least this many entries. */
-    record OpenRequest(long minimumIndex, Algorithm preferred) {
-        boolean accepts(Algorithm algorithm) {
-            return algorithm == preferred || algorithm == Algorithm.SHA_256;
-        }
-    }
+    record OpenRequest(long minimumIndex) {}
 
     /** The response of a peer to an {@link OpenRequest}. */
-    record Opened(long id, Algorithm algorithm) {}
+    record Opened(long id) {}
 
     /** Requests the part of a snapshot that starts at {@code offset}, in bytes. */
     record ReadRequest(long id, long offset) {
-        /** Asks the peer to keep its log from this index on. A peer of release 0.1.0 answers that it has no such snapshot. */
+        /** Asks the peer to keep its log from this index on. */
         static ReadRequest hold(long index) {
             return new ReadRequest(0, index);
         }
@@ -55,32 +50,19 @@ final class SnapshotCodec {
     }
 
     static byte[] encode(OpenRequest request) {
-        return encodeOpening(request.minimumIndex, request.preferred);
+        return checked(Long.BYTES + 1, out -> out.putLong(request.minimumIndex).put(WITH_CRC));
     }
 
     static OpenRequest decodeOpenRequest(byte[] bytes) throws IOException {
-        ByteBuffer in = opened(ByteBuffer.wrap(bytes), Long.BYTES);
-        return new OpenRequest(in.getLong(), algorithm(in));
+        return new OpenRequest(opened(ByteBuffer.wrap(bytes), Long.BYTES + 1).getLong());
     }
 
     static byte[] encode(Opened answer) {
-        return encodeOpening(answer.id, answer.algorithm);
+        return checked(Long.BYTES + 1, out -> out.putLong(answer.id).put(WITH_CRC));
     }
 
     static Opened decodeOpened(byte[] bytes) throws IOException {
-        ByteBuffer in = opened(ByteBuffer.wrap(bytes), Long.BYTES);
-        return new Opened(in.getLong(), algorithm(in));
-    }
-
-    private static byte[] encodeOpening(long number, Algorithm algorithm) {
-        return switch (algorithm) {
-            case SHA_256 -> checked(Long.BYTES, out -> out.putLong(number));
-            case CRC_32C -> checked(Long.BYTES + 1, out -> out.putLong(number).put(WITH_CRC));
-        };
-    }
-
-    private static Algorithm algorithm(ByteBuffer in) {
-        return in.hasRemaining() && in.get() == WITH_CRC ? Algorithm.CRC_32C : Algorithm.SHA_256;
+        return new Opened(opened(ByteBuffer.wrap(bytes), Long.BYTES + 1).getLong());
     }
 
     static byte[] encode(ReadRequest request) {

@@ -3,7 +3,6 @@ package io.omnisql.node.replication.snapshot;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.replication.decided.LogPoint;
-import io.omnisql.node.replication.snapshot.StreamChecksum.Algorithm;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -109,10 +108,10 @@ final class SnapshotServer implements PeerCalls.Handler, AutoCloseable {
                 throw new IOException(
                         "This node has applied " + point.slot() + " entries, asked for are " + request.minimumIndex());
             }
-            upload = begin(point, request.preferred());
+            upload = begin(point);
             boolean _ = upload.join(peer, request); // If it has failed already, the first read says why.
         }
-        return SnapshotCodec.encode(new SnapshotCodec.Opened(upload.id(), upload.algorithm()));
+        return SnapshotCodec.encode(new SnapshotCodec.Opened(upload.id()));
     }
 
     /** Begins a snapshot, unless one exists that covers all entries applied so far. */
@@ -123,11 +122,11 @@ final class SnapshotServer implements PeerCalls.Handler, AutoCloseable {
             if (known != null && known.isBeingTaken()) {
                 throw busyWith(known);
             }
-            var _ = begin(point, Algorithm.CRC_32C);
+            var _ = begin(point);
         }
     }
 
-    private Upload begin(LogPoint point, Algorithm algorithm) throws IOException {
+    private Upload begin(LogPoint point) throws IOException {
         Upload known = current;
         if (known != null && known.isInUse()) {
             throw busyWith(known);
@@ -137,8 +136,7 @@ final class SnapshotServer implements PeerCalls.Handler, AutoCloseable {
         }
         drop();
         long id = random.nextLong() | 1; // 0 marks a hold.
-        var upload = new Upload(
-                id, point, algorithm, new SendBuffer(folder.head(id), HEAD_BYTES, RING_BYTES), System::nanoTime);
+        var upload = new Upload(id, point, new SendBuffer(folder.head(id), HEAD_BYTES, RING_BYTES), System::nanoTime);
         current = upload;
         blocking.execute(new SnapshotTaker(source, folder, upload)::take);
         return upload;

@@ -29,7 +29,7 @@ final class SnapshotTaker {
     private final SnapshotSource source;
     private final SnapshotFolder folder;
     private final Upload upload;
-    private final StreamChecksum checksum;
+    private final StreamChecksum checksum = new StreamChecksum();
     private long uncheckedFrom;
     private volatile boolean waitsForCheck;
     private volatile boolean mayPassCheck;
@@ -38,7 +38,6 @@ final class SnapshotTaker {
         this.source = source;
         this.folder = folder;
         this.upload = upload;
-        this.checksum = StreamChecksum.of(upload.algorithm());
     }
 
     /** Blocks until the upload is complete or has failed. Call it once. */

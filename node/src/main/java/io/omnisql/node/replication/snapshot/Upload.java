@@ -2,7 +2,6 @@ package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.snapshot.SnapshotCodec.ReadAnswer;
-import io.omnisql.node.replication.snapshot.StreamChecksum.Algorithm;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -29,7 +28,6 @@ final class Upload {
 
     private final long id;
     private final LogPoint point;
-    private final Algorithm algorithm;
     private final LongSupplier nanos;
     private final SendBuffer buffer; // Guarded by this, like the next three.
     private final Map<NodeId, Reader> readers = new HashMap<>();
@@ -43,10 +41,9 @@ final class Upload {
     private record Reader(long offset, long heardNanos) {}
 
     /** @param point what PostgreSQL had applied before the snapshot began */
-    Upload(long id, LogPoint point, Algorithm algorithm, SendBuffer buffer, LongSupplier nanos) {
+    Upload(long id, LogPoint point, SendBuffer buffer, LongSupplier nanos) {
         this.id = id;
         this.point = point;
-        this.algorithm = algorithm;
         this.buffer = buffer;
         this.nanos = nanos;
         this.usedNanos = nanos.getAsLong();
@@ -58,10 +55,6 @@ final class Upload {
 
     LogPoint point() {
         return point;
-    }
-
-    Algorithm algorithm() {
-        return algorithm;
     }
 
     /** The snapshot covers at least so many entries. */
@@ -97,11 +90,7 @@ final class Upload {
         readers.remove(peer);
         // A peer that fails and begins again and again would keep the others from passing the head.
         boolean delaysOthers = joined.contains(peer) && isBeingTaken() && isInUse();
-        boolean suits = !delaysOthers
-                && !hasFailed()
-                && buffer.hasAllBytes()
-                && fromIndex() >= request.minimumIndex()
-                && request.accepts(algorithm);
+        boolean suits = !delaysOthers && !hasFailed() && buffer.hasAllBytes() && fromIndex() >= request.minimumIndex();
         if (suits) {
             joined.add(peer);
             heard(peer, 0);

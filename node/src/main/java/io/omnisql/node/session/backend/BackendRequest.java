@@ -31,7 +31,7 @@ final class BackendRequest {
         /** Resets another client's backend. Fails if that does not suit the session. */
         Future<Targets.Opened> adopt(Lease lease);
 
-        /** The backend is the session's from now on. It has no lease if its server is of an earlier release. */
+        /** The backend is the session's from now on. It has no lease if its server could not read the {@link Ticket}. */
         void finish(Targets.Opened opened, @Nullable Lease lease, boolean isNew);
     }
 

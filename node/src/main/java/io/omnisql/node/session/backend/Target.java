@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -105,9 +104,8 @@ public final class Target {
     private @Nullable Showing showing;
     private boolean showsOwnStatement;
     private boolean isOpen;
-    private boolean marksCommits;
     private long appliedIndex;
-    private OptionalLong catalogVersion = OptionalLong.empty();
+    private long catalogVersion = Replication.CATALOG_CHANGING;
 
     Target(Context loop, Server server, Owner owner) {
         this.loop = loop;
@@ -162,26 +160,19 @@ public final class Target {
         return appliedIndex;
     }
 
-    /** Whether a COMMIT can be watched here. That needs a leader of a release which knows how. */
+    /** Whether a COMMIT can be watched here. Only the leader logs ids. */
     public boolean marksCommits() {
-        return marksCommits;
+        return site() == Site.LEADER;
     }
 
-    /**
-     * The server's {@link Replication#catalogVersion}, not older than the last request. This node's own version stands in for that of a
-     * leader whose release reports none.
-     */
+    /** The server's {@link Replication#catalogVersion}, not older than the last request. */
     long catalogVersion() {
-        if (server instanceof Server.MemberStandby member) {
-            long answered = catalogVersion.orElse(Replication.CATALOG_CHANGING);
-            return answered == Replication.CATALOG_CHANGING
-                    ? answered
-                    : Math.max(answered, member.standby().catalogVersion());
+        if (server instanceof Server.MemberStandby member && catalogVersion != Replication.CATALOG_CHANGING) {
+            return Math.max(catalogVersion, member.standby().catalogVersion());
         }
-        boolean isUnreported = site() == Site.LEADER && appliedIndex == 0;
-        return catalogVersion.orElseGet(() -> isUnreported
-                ? Replication.CATALOG_CHANGING
-                : server.servers().replication().catalogVersion());
+        return server instanceof Server.OwnStandby
+                ? server.servers().replication().catalogVersion()
+                : catalogVersion;
     }
 
     Context loop() {
@@ -470,13 +461,12 @@ public final class Target {
     }
 
     private void control(Control message) {
-        if (message instanceof Control.Applied(long index, OptionalLong version, boolean marks)) {
+        if (message instanceof Control.Applied(long index, long version)) {
             catalogVersion = version;
-            marksCommits = marks;
             appliedIndex = index;
         } else if (message instanceof Control.Replayed(long index, long version)
                 && server instanceof Server.MemberStandby member) {
-            catalogVersion = OptionalLong.of(version);
+            catalogVersion = version;
             member.standby().answered(index);
         } else if (message instanceof Control.Lost(boolean hadNoEffect, boolean isStalled, Buffer answer)) {
             lose(new Loss(hadNoEffect, isStalled, null, answer.length() == 0 ? null : answer));

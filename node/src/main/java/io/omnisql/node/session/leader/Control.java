@@ -6,7 +6,6 @@ import io.omnisql.postgres.protocol.ProtocolViolation;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -54,12 +53,11 @@ public sealed interface Control {
      * @param needsBarrier whether the answers wait until all earlier WAL is decided
      * @param needsMajority whether the session ends if the request runs while commits have been impossible for the timeout
      * @param usesSlots whether the request may create, change or read replication slots; requires {@code needsBarrier}. Its bit is
-     *     inverted, so that any request of an earlier release that needs a barrier counts
-     * @param showsIds whether rows and messages of the transaction may contain new transaction ids. Earlier releases ignore its bit
-     * @param commitsAsynchronously whether other sessions may see its commit before that is decided; requires {@code needsBarrier}.
-     *     Earlier releases ignore its bit
-     * @param mayBeStale whether the answers leave without the leader's lease, although the request {@code needsMajority}. Earlier
-     *     releases ignore it
+     *     inverted
+     * @param showsIds whether rows and messages of the transaction may contain new transaction ids
+     * @param commitsAsynchronously whether other sessions may see its commit before that is decided; requires {@code needsBarrier}
+     * @param mayBeStale whether the answers leave without the leader's lease, although the request {@code needsMajority}. Release
+     *     0.2.0 ignores it
      * @param timeout how long the request may wait for a majority
      * @param watch what the request's transaction logs; null for nothing
      */
@@ -101,7 +99,7 @@ public sealed interface Control {
             return new Start(false, false, needsMajority, false, false, false, timeout, watch);
         }
 
-        /** The same for a second run of the request. A leader of an earlier release would commit any request that has an id. */
+        /** The same for a second run of the request, without the id of the first one. */
         public Start unwatched() {
             return new Start(
                     needsConfirmation,
@@ -118,7 +116,7 @@ public sealed interface Control {
 
     /** The id that a transaction logs, so that the client's node finds its outcome. */
     record Watch(Kind kind, String id) {
-        /** What the request is. Only a leader that {@link Applied#marksCommits} may get those of a block. */
+        /** What the request is. */
         public enum Kind {
             /** A write in autocommit mode, which logs its result too. */
             WRITE,
@@ -140,10 +138,9 @@ public sealed interface Control {
      * Leader's node to client's node, before ReadyForQuery.
      *
      * @param index an applied index that covers all that the request has written or read
-     * @param catalogVersion that of the primary after the request. Earlier releases neither send nor read it
-     * @param marksCommits false if an earlier release has sent it; requires a {@code catalogVersion}
+     * @param catalogVersion that of the primary after the request
      */
-    record Applied(long index, OptionalLong catalogVersion, boolean marksCommits) implements Control {}
+    record Applied(long index, long catalogVersion) implements Control {}
 
     /**
      * Leader's node to client's node, last message: the session is lost.
@@ -188,12 +185,12 @@ public sealed interface Control {
                         out.appendByte((byte) 'A').appendLong(index).appendLong(version);
                     case CancelSession(CancelKey key) -> key.appendTo(out.appendByte((byte) 'c'));
                     case Start start -> append(out.appendByte((byte) 's'), start);
-                    case Applied(long index, OptionalLong version, boolean marksCommits) -> {
-                        out.appendByte((byte) 'a').appendLong(index);
-                        yield version.isPresent()
-                                ? out.appendLong(version.getAsLong()).appendByte(bits(marksCommits))
-                                : out;
-                    }
+                    // Release 0.2.0 watches a COMMIT only after the last byte.
+                    case Applied(long index, long version) ->
+                        out.appendByte((byte) 'a')
+                                .appendLong(index)
+                                .appendLong(version)
+                                .appendByte((byte) 1);
                     case Lost(boolean hadNoEffect, boolean isStalled, Buffer answer) ->
                         out.appendByte((byte) 'l')
                                 .appendByte(bits(hadNoEffect, isStalled))
@@ -224,13 +221,7 @@ public sealed interface Control {
             case 'A' -> new Replayed(in.getLong(at), in.getLong(at + Long.BYTES));
             case 'c' -> new CancelSession(CancelKey.at(in, at));
             case 's' -> start(in, at);
-            case 'a' ->
-                new Applied(
-                        in.getLong(at),
-                        in.length() > at + Long.BYTES
-                                ? OptionalLong.of(in.getLong(at + Long.BYTES))
-                                : OptionalLong.empty(),
-                        in.length() > at + 2 * Long.BYTES && in.getByte(at + 2 * Long.BYTES) != 0);
+            case 'a' -> new Applied(in.getLong(at), in.getLong(at + Long.BYTES));
             case 'l' -> new Lost(bit(in, 0), bit(in, 1), in.getBuffer(at + 1, in.length()));
             case 'p' -> new Admitted(bit(in, 0), bit(in, 1), in.getLong(at + 1), in.getLong(at + 1 + Long.BYTES));
             case 'f' -> new Full();
@@ -262,7 +253,7 @@ public sealed interface Control {
                         kind == Watch.Kind.NOTIFYING_COMMIT || isInBlock))
                 .appendLong(start.timeout.toMillis())
                 .appendString(watch == null ? "" : watch.id);
-        // After the id, earlier releases read only the last byte.
+        // After the id, release 0.2.0 reads only the last byte.
         return isInBlock || start.mayBeStale
                 ? out.appendByte((byte) 0)
                         .appendByte(bits(start.mayBeStale))

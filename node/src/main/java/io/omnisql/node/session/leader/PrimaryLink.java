@@ -20,7 +20,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -406,8 +405,8 @@ final class PrimaryLink implements Link {
 
     private void deliver(Outbox out, char status, boolean isCut) {
         if (status != 0) {
-            var version = OptionalLong.of(tenure.replication().catalogVersion());
-            out.add(new Control.Applied(tenure.replication().appliedIndex(), version, true).encode());
+            long version = tenure.replication().catalogVersion();
+            out.add(new Control.Applied(tenure.replication().appliedIndex(), version).encode());
             out.add(BackendMessage.ready(status));
             if (Objects.requireNonNull(running).commitsAsynchronously) {
                 tenure.commits().end();

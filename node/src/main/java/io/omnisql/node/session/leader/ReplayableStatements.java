@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps statements from the primary whose replay depends on files instead of WAL: the copy or move of a database's folder, and the creation
  * of a tablespace. PostgreSQL runs them only as the single statement of a Query or a Parse, never from a function. The leader checks these
- * messages itself, because the client's node does not read all of them, and may run an earlier release.
+ * messages itself, because the client's node does not read all of them.
  *
  * <p>It also removes the {@link UnloggedKeyword} from whole messages. That is only the quick way: the leader later finds the unlogged
  * relations that it misses. Not thread-safe.

@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool's request for a new backend. It travels as a startup parameter, which a server of an earlier release ignores.
+ * A pool's request for a new backend. It travels as a startup parameter.
  *
  * @param pool a random number that identifies the pool
  * @param waited how long the request has waited in its pool

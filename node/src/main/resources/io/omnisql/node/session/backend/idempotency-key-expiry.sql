@@ -37,10 +37,3 @@ BEGIN
     END IF;
     RETURN true;
 END $$;
-
--- For the nodes of earlier releases.
-CREATE OR REPLACE FUNCTION pg_omnisql.store_result(bytea, bytea, boolean) RETURNS boolean
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    RETURN pg_omnisql.store_result($1, $2, $3, now(), now());
-END $$;

@@ -26,7 +26,7 @@ BEGIN
     WHILE answer IS NULL LOOP
         IF clock_timestamp() > asked + interval '10 s' THEN
             RAISE object_not_in_prerequisite_state USING MESSAGE = 'the node of this PostgreSQL has not listed the sessions',
-                HINT = 'Its disk may be full, or it has an earlier release, or it belongs to a standby cluster. Try "omnisql sessions".';
+                HINT = 'Its disk may be full, or it belongs to a standby cluster. Try "omnisql sessions".';
         END IF;
         PERFORM pg_sleep(0.02);
         IF encode(pg_read_binary_file(file, 0, 20, true), 'escape')::numeric >= extract(epoch FROM asked) * 1e6 THEN

@@ -66,14 +66,6 @@ class ClocksTest {
     }
 
     @Test
-    void membersOfAnEarlierReleaseConfirmNoTime() throws IOException {
-        MemberClocks clocks = withPeersThatAnswer(new byte[Long.BYTES]);
-
-        assertThat(clocks.time().isConfirmed()).isFalse();
-        assertThat(clocks.warnings()).isEmpty();
-    }
-
-    @Test
     void peersOutvoteTheOwnClock() throws IOException {
         Instant theirs = Instant.now().minus(Duration.ofDays(30));
         MemberClocks clocks = withPeersThatAnswer(ByteBuffer.allocate(2 * Long.BYTES)

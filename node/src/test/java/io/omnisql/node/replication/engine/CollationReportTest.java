@@ -1,6 +1,5 @@
 package io.omnisql.node.replication.engine;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.postgres.guard.CollationVersions.Collation;
@@ -24,13 +23,5 @@ class CollationReportTest {
     @Test
     void nodesThatShareAMismatchDoNotDiffer() {
         assertThat(withLibc("2.41").localeOtherThan(withLibc("2.41"))).isEmpty();
-    }
-
-    @Test
-    void primaryOfAnEarlierReleaseIsComparedOnlyByItsSamples() {
-        CollationReport earlier = CollationReport.decode("c 2.31\ni 153.120".getBytes(UTF_8));
-
-        assertThat(withLibc("2.41").librariesOtherThan(earlier)).isEqualTo("c");
-        assertThat(withLibc("2.41").localeOtherThan(earlier)).isEmpty();
     }
 }

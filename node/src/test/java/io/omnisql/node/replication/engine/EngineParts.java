@@ -46,7 +46,7 @@ public final class EngineParts implements WalProgress.Events {
 
     /** An encoded {@link StandbyReports.Report}. */
     public static byte[] report(boolean canLead, boolean isHealthy, long replayed, long xmin) {
-        return new StandbyReports.Report(canLead, isHealthy, replayed, xmin).encode();
+        return StandbyReportsTest.report(canLead, isHealthy, replayed, xmin).encode();
     }
 
     /** See {@link StandbyReports#lastResort}. */

@@ -21,15 +21,21 @@ class StandbyReportsTest {
 
     private final StandbyReports reports = new StandbyReports();
 
+    /** Without an anchor, and with a fitness that makes no leader resign. */
+    static Report report(boolean canLead, boolean isHealthy, long replayed, long xmin) {
+        var fitness = new Fitness(0, Duration.ZERO, false);
+        return new Report(canLead, isHealthy, replayed, xmin, AnchorReport.NONE, fitness, OptionalLong.empty());
+    }
+
     private static long second(long number) {
         return Duration.ofSeconds(number).toNanos();
     }
 
     @Test
     void successorIsTheMostAdvancedHealthyMemberThatHasReportedLately() {
-        reports.received(A, Report.decode(new Report(true, true, 100, 0).encode()), 0);
-        reports.received(B, new Report(true, false, 200, 0), 0);
-        reports.received(READER, new Report(true, true, 300, 0), 0);
+        reports.received(A, Report.decode(report(true, true, 100, 0).encode()), 0);
+        reports.received(B, report(true, false, 200, 0), 0);
+        reports.received(READER, report(true, true, 300, 0), 0);
 
         assertThat(reports.mostAdvanced(MEMBERS, 1, 0)).contains(A);
         assertThat(reports.lastResort(MEMBERS, 0)).contains(B);
@@ -52,23 +58,20 @@ class StandbyReportsTest {
     }
 
     @Test
-    void fitnessTravelsWithAndWithoutAnAnchorAndEarlierReleasesIgnoreIt() {
+    void fitnessTravelsWithAndWithoutAnAnchor() {
         var fitness = new Fitness(2, Duration.ofMillis(3), true);
         for (var anchor : List.of(AnchorReport.NONE, new AnchorReport(AnchorReport.Coverage.COMPLETE, 1, 2, 3))) {
             var report = new Report(true, true, 100, 0, anchor, fitness, OptionalLong.empty());
-            var ofEarlierRelease = new Report(true, true, 100, 0, anchor, null, OptionalLong.empty());
 
             assertThat(Report.decode(report.encode())).isEqualTo(report);
-            assertThat(Report.decode(ofEarlierRelease.encode())).isEqualTo(ofEarlierRelease);
-            assertThat(report.encode()).startsWith(ofEarlierRelease.encode());
         }
     }
 
     @Test
     void lagIsTheAgeOfTheOldestWalThatTheBestStandbyLacks() {
         for (int time = 0; time < 5; time++) {
-            reports.received(A, new Report(true, true, 100, 0), second(time));
-            reports.received(B, new Report(true, true, 200, 0), second(time));
+            reports.received(A, report(true, true, 100, 0), second(time));
+            reports.received(B, report(true, true, 200, 0), second(time));
             assertThat(reports.lag(MEMBERS, 100L * (time + 1), second(time)).time())
                     .isEqualTo(Duration.ofSeconds(Math.max(0, time - 2)));
         }
@@ -78,7 +81,7 @@ class StandbyReportsTest {
     void commitsWaitOnlyForTheLagBeyondThreeSeconds() {
         for (long time = 1; time < 60; time++) {
             long oldestLacking = Math.max(1, time - 20);
-            reports.received(A, new Report(true, true, 100 * oldestLacking - 1, 0), second(time));
+            reports.received(A, report(true, true, 100 * oldestLacking - 1, 0), second(time));
 
             assertThat(reports.lag(MEMBERS, 100 * time, second(time)).commitLimit())
                     .isEqualTo(time <= 4 ? Long.MAX_VALUE : 100 * (oldestLacking + 3));
@@ -88,21 +91,21 @@ class StandbyReportsTest {
     @Test
     void commitsDoNotWaitForStandbysThatDoNotWork() {
         assertThat(reports.lag(MEMBERS, 500, 0)).isEqualTo(StandbyLag.NONE);
-        reports.received(A, new Report(true, false, 100, 0), second(5));
-        reports.received(B, new Report(false, true, 0, 0), second(5));
+        reports.received(A, report(true, false, 100, 0), second(5));
+        reports.received(B, report(false, true, 0, 0), second(5));
 
         assertThat(reports.lag(MEMBERS, 500, second(5))).isEqualTo(StandbyLag.NONE);
     }
 
     @Test
     void queryOnAStandbyHoldsBackVacuumForALimitedTime() {
-        reports.received(READER, new Report(true, true, 1, 700), 0);
-        reports.received(A, new Report(true, true, 1, 900), 0);
-        reports.received(B, new Report(true, true, 1, 0), 0);
+        reports.received(READER, report(true, true, 1, 700), 0);
+        reports.received(A, report(true, true, 1, 900), 0);
+        reports.received(B, report(true, true, 1, 0), 0);
         assertThat(reports.xmin(0)).isEqualTo(700);
 
-        reports.received(READER, new Report(true, true, 1, 700), second(4_000));
-        reports.received(A, new Report(true, true, 1, 950), second(4_000));
+        reports.received(READER, report(true, true, 1, 700), second(4_000));
+        reports.received(A, report(true, true, 1, 950), second(4_000));
         assertThat(reports.xmin(second(4_000))).isEqualTo(950);
         assertThat(reports.xmin(second(4_060))).isZero();
     }

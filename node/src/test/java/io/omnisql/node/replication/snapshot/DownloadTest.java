@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.replication.decided.LogPoint;
-import io.omnisql.node.replication.snapshot.StreamChecksum.Algorithm;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.NodeId;
@@ -45,7 +44,7 @@ class DownloadTest {
         new Random(1).nextBytes(data);
         SnapshotFolder folder = SnapshotFolder.open(path);
         var buffer = new SendBuffer(folder.head(1), PART_BYTES, data.length);
-        upload = new Upload(1, LogPoint.ORIGIN, Algorithm.CRC_32C, buffer, () -> 0);
+        upload = new Upload(1, LogPoint.ORIGIN, buffer, () -> 0);
         upload.write(ByteBuffer.wrap(data));
         download = new Download(
                 folder::requireSpace, (peer, kind, request, limit) -> answer(kind, request), PEER, INDEX, closed);
@@ -54,8 +53,7 @@ class DownloadTest {
 
     private CompletionStage<byte[]> answer(PeerCalls.Kind kind, byte[] request) {
         if (kind == PeerCalls.Kind.SNAPSHOT_OPEN) {
-            return CompletableFuture.completedFuture(
-                    SnapshotCodec.encode(new SnapshotCodec.Opened(upload.id(), upload.algorithm())));
+            return CompletableFuture.completedFuture(SnapshotCodec.encode(new SnapshotCodec.Opened(upload.id())));
         }
         try {
             long offset = SnapshotCodec.decodeRequest(request).offset();
@@ -69,7 +67,7 @@ class DownloadTest {
 
     private void complete(long index) {
         var members = new Configuration(1, List.of(PEER), new Quorum(1, 1), "");
-        var checksum = StreamChecksum.of(upload.algorithm());
+        var checksum = new StreamChecksum();
         checksum.update(ByteBuffer.wrap(data));
         upload.complete(new SnapshotContents(
                 data.length,

@@ -7,7 +7,6 @@ import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.snapshot.SnapshotCodec.ReadAnswer;
-import io.omnisql.node.replication.snapshot.StreamChecksum.Algorithm;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.NodeId;
@@ -33,14 +32,11 @@ class SnapshotCodecTest {
     @Test
     void decodesWhatItEncoded() throws IOException {
         var request = new SnapshotCodec.ReadRequest(-5, 1L << 50);
+        var open = new SnapshotCodec.OpenRequest(7);
+        var opened = new SnapshotCodec.Opened(-7);
 
-        for (Algorithm algorithm : Algorithm.values()) {
-            var open = new SnapshotCodec.OpenRequest(7, algorithm);
-            var opened = new SnapshotCodec.Opened(-7, algorithm);
-            assertThat(SnapshotCodec.decodeOpenRequest(SnapshotCodec.encode(open)))
-                    .isEqualTo(open);
-            assertThat(SnapshotCodec.decodeOpened(SnapshotCodec.encode(opened))).isEqualTo(opened);
-        }
+        assertThat(SnapshotCodec.decodeOpenRequest(SnapshotCodec.encode(open))).isEqualTo(open);
+        assertThat(SnapshotCodec.decodeOpened(SnapshotCodec.encode(opened))).isEqualTo(opened);
         assertThat(SnapshotCodec.decodeRequest(SnapshotCodec.encode(request))).isEqualTo(request);
 
         for (ReadAnswer answer : List.of(

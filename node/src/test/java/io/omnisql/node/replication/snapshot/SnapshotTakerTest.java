@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnisql.node.replication.damage.RunningCheck;
 import io.omnisql.node.replication.decided.LogPoint;
-import io.omnisql.node.replication.snapshot.StreamChecksum.Algorithm;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.TestPostgres;
 import java.io.ByteArrayInputStream;
@@ -40,8 +39,7 @@ class SnapshotTakerTest {
     @Test
     void snapshotWithoutAReceiverGivesWayToDropDatabase(@TempDir Path path) throws IOException {
         SnapshotFolder folder = SnapshotFolder.open(path);
-        var upload = new Upload(
-                1, LogPoint.ORIGIN, Algorithm.CRC_32C, new SendBuffer(folder.head(1), 1_000, 1_000), System::nanoTime);
+        var upload = new Upload(1, LogPoint.ORIGIN, new SendBuffer(folder.head(1), 1_000, 1_000), System::nanoTime);
         var source = new SnapshotSource(
                 postgres.server(),
                 () -> LogPoint.ORIGIN,
@@ -68,7 +66,7 @@ class SnapshotTakerTest {
     void snapshotGoesOnWhileItsCheckWaitsForDropDatabase(@TempDir Path path) throws IOException {
         SnapshotFolder folder = SnapshotFolder.open(path);
         var buffer = new SendBuffer(folder.head(1), Integer.MAX_VALUE, 1_000);
-        var upload = new Upload(1, LogPoint.ORIGIN, Algorithm.CRC_32C, buffer, System::nanoTime);
+        var upload = new Upload(1, LogPoint.ORIGIN, buffer, System::nanoTime);
         var check = new StuckCheck();
         var source = new SnapshotSource(
                 postgres.server(),

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.snapshot.SnapshotCodec.OpenRequest;
 import io.omnisql.node.replication.snapshot.SnapshotCodec.ReadAnswer;
-import io.omnisql.node.replication.snapshot.StreamChecksum.Algorithm;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UploadTest {
     private static final NodeId FIRST = new NodeId(1);
     private static final NodeId SECOND = new NodeId(2);
-    private static final OpenRequest ANY = new OpenRequest(0, Algorithm.CRC_32C);
+    private static final OpenRequest ANY = new OpenRequest(0);
     private static final int HEAD_BYTES = 1_000;
     private static final int RING_BYTES = 330;
     private static final int PART_BYTES = 70;
@@ -43,8 +42,7 @@ class UploadTest {
     void beginToWrite(@TempDir Path folder) throws IOException {
         new Random(1).nextBytes(data);
         file = folder.resolve("head");
-        upload = new Upload(
-                1, LogPoint.ORIGIN, Algorithm.CRC_32C, new SendBuffer(file, HEAD_BYTES, RING_BYTES), nanos::get);
+        upload = new Upload(1, LogPoint.ORIGIN, new SendBuffer(file, HEAD_BYTES, RING_BYTES), nanos::get);
         writer = new FutureTask<>(() -> {
             upload.write(ByteBuffer.wrap(data));
             return upload.bytes();
@@ -115,12 +113,7 @@ class UploadTest {
 
     @Test
     void peerDoesNotJoinASnapshotThatItCannotUse() throws IOException {
-        assertThat(upload.join(SECOND, new OpenRequest(1, Algorithm.CRC_32C)))
-                .as("too old")
-                .isFalse();
-        assertThat(upload.join(SECOND, new OpenRequest(0, Algorithm.SHA_256)))
-                .as("unknown checksum")
-                .isFalse();
+        assertThat(upload.join(SECOND, new OpenRequest(1))).as("too old").isFalse();
         assertReads(FIRST, 0, BUFFER_BYTES);
         assertThat(upload.join(SECOND, ANY)).as("too late").isFalse();
     }

@@ -95,7 +95,7 @@ public final class DatabaseObjects {
                 : new DatabaseRequest.Extension(extension.name(), false, null, null);
     }
 
-    /** Nodes of earlier releases know only the first database, and refuse a request that names it. So null stands for it. */
+    /** Null stands for the first database. */
     private List<String> schemas(Access leader, @Nullable String database, List<SchemaSpec> schemas, String owner)
             throws NodeRefusal {
         List<String> problems = new ArrayList<>();
