@@ -11,10 +11,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 public final class TextFiles {
     private TextFiles() {}
 
-    /** Returns the text without white space around it. It accepts the encodings of {@link TextFile}. */
+    /** Returns the text without white space around it. The file must be UTF-8. */
     public static String read(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            return read(in, file.toString());
+        try {
+            return TextFile.read(file).strip();
         } catch (IOException e) {
             throw Failure.cannot("read " + file, e);
         }
@@ -23,7 +23,7 @@ public final class TextFiles {
     /** Like {@link #read(Path)}, for a stream that has this name in errors. */
     public static String read(InputStream in, String name) {
         try {
-            return TextFile.read(in, "it").strip();
+            return TextFile.read(in, name).strip();
         } catch (IOException e) {
             throw Failure.cannot("read " + name, e);
         }

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code demo} and {@code load} do without a running node. */
 class DemoTest {
@@ -64,14 +63,21 @@ class DemoTest {
         assertThat(folder).isEmptyDirectory();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void filesAreReadAsTheNodeReadsThem(Charset encoding) throws IOException {
-        Files.writeString(folder.resolve("password"), "\uFEFFzü r@1/  \r\n", encoding);
-        Files.writeString(folder.resolve("port-offset"), "\uFEFF7  \r\n", encoding);
+    @Test
+    void filesAreReadAsTheNodeReadsThem() throws IOException {
+        Files.writeString(folder.resolve("password"), "\uFEFFzü r@1/  \r\n");
+        Files.writeString(folder.resolve("port-offset"), "\uFEFF7  \r\n");
 
         assertThat(run("demo url 1")).isZero();
         assertThat(out).hasToString("postgresql://app:z%C3%BC%20r%401%2F@127.0.0.1:15438/omnisql\n");
+    }
+
+    @Test
+    void fileInUtf16IsRefusedByName() throws IOException {
+        Path file = Files.writeString(folder.resolve("password"), "secret", StandardCharsets.UTF_16);
+
+        assertThat(run("demo url 1")).isEqualTo(1);
+        assertThat(err.toString()).contains(file + ":1: the text is not UTF-8");
     }
 
     @Test

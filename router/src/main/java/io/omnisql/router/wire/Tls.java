@@ -4,12 +4,13 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.omnisql.base.file.Reloadable;
+import io.omnisql.base.file.TextFile;
 import io.omnisql.postgres.login.TlsSession;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -118,6 +119,9 @@ public final class Tls {
     }
 
     private Loaded load() throws IOException {
+        for (Path file : files) {
+            var _ = TextFile.read(file); // Netty would not name a wrong encoding as the cause.
+        }
         try {
             SslContextBuilder context = builder.get().sslProvider(SslProvider.JDK);
             X509TrustManager clients = clientAuthorities == null ? null : trusting(clientAuthorities);
@@ -131,7 +135,8 @@ public final class Tls {
     }
 
     private static X509TrustManager trusting(Path authorities) throws IOException {
-        try (InputStream pem = Files.newInputStream(authorities)) {
+        try {
+            var pem = new ByteArrayInputStream(TextFile.read(authorities).getBytes(StandardCharsets.UTF_8));
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {

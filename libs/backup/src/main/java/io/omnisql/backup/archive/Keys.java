@@ -6,12 +6,11 @@ import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFac
 import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
+import io.omnisql.base.file.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -24,7 +23,6 @@ public final class Keys {
     public static final Keys NONE = new Keys(List.of(), List.of());
 
     private static final String IDENTITY_PREFIX = "AGE-SECRET-KEY-1";
-    private static final int FILE_BYTES_MAX = 64 << 10;
 
     private final List<String> recipients;
     private final List<String> identities;
@@ -45,8 +43,8 @@ public final class Keys {
     }
 
     private static List<String> identities(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            List<String> found = new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.UTF_8)
+        try {
+            List<String> found = TextFile.read(file)
                     .lines()
                     .map(String::strip)
                     .filter(line -> line.startsWith(IDENTITY_PREFIX))

@@ -1,9 +1,9 @@
 package io.omnisql.backup.store;
 
+import io.omnisql.base.file.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -16,15 +16,10 @@ import javax.net.ssl.TrustManagerFactory;
 
 /** The certificate authorities that may sign the certificate of a store. */
 record Authorities(List<Certificate> certificates) {
-    private static final int FILE_BYTES_MAX = 1 << 20;
-
     /** Throws {@link IllegalArgumentException} unless the file has certificates in PEM. */
     static Authorities read(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            var content = new ByteArrayInputStream(in.readNBytes(FILE_BYTES_MAX));
-            if (in.read() >= 0) {
-                throw new IOException("it is larger than 1 MiB");
-            }
+        try {
+            var content = new ByteArrayInputStream(TextFile.read(file).getBytes(StandardCharsets.UTF_8));
             List<Certificate> found =
                     List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(content));
             if (found.isEmpty()) {

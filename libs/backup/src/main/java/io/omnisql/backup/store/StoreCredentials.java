@@ -1,8 +1,7 @@
 package io.omnisql.backup.store;
 
+import io.omnisql.base.file.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +24,6 @@ final class StoreCredentials {
 
     private static final List<String> NAMES = List.of(
             AWS_KEY_ID, AWS_SECRET, AWS_TOKEN, GOOGLE_KEY, GOOGLE_KEY_FILE, AZURE_ACCOUNT, AZURE_KEY, AZURE_TOKEN);
-    private static final int FILE_BYTES_MAX = 64 << 10;
     private static final Pattern ASSIGNMENT =
             Pattern.compile("(?m)^[ \\t]*(?:export +)?(\\w+)[ \\t]*=[ \\t]*([\"']?)(.*?)\\2[ \\t]*$");
 
@@ -60,8 +58,8 @@ final class StoreCredentials {
     }
 
     private static String text(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.UTF_8).strip();
+        try {
+            return TextFile.read(file).strip();
         } catch (IOException e) {
             throw new IllegalArgumentException("the credentials cannot be read: " + e, e);
         }

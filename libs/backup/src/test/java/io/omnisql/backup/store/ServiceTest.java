@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -103,5 +104,16 @@ class ServiceTest {
                 .contains("two");
         assertThat(StoreCredentials.read(Optional.of(folder), AWS).get(StoreCredentials.AWS_SECRET))
                 .isEmpty();
+    }
+
+    @Test
+    void credentialsMayHaveAByteOrderMarkButNoOtherEncoding() throws IOException {
+        Path file = Files.writeString(folder.resolve("file"), "\uFEFFAWS_ACCESS_KEY_ID=one\r\n");
+        assertThat(StoreCredentials.read(Optional.of(file), AWS).get(StoreCredentials.AWS_KEY_ID))
+                .contains("one");
+
+        Files.writeString(file, "AWS_ACCESS_KEY_ID=one\r\n", StandardCharsets.UTF_16);
+        assertThatThrownBy(() -> StoreCredentials.read(Optional.of(file), AWS))
+                .hasMessageContaining(file + ":1: the text is not UTF-8");
     }
 }

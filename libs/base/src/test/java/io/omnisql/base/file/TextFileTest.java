@@ -14,39 +14,39 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TextFileTest {
-    private static final String TEXT = "Zürich: 5 € \r\n";
+    private static final String TEXT = "# City\r\nZürich: 5 € \r\n";
 
     @TempDir
     Path folder;
 
-    @ParameterizedTest
-    @CsvSource({
-        "UTF-8, false",
-        "UTF-8, true",
-        "UTF-16LE, false",
-        "UTF-16LE, true",
-        "UTF-16BE, false",
-        "UTF-16BE, true",
-        "windows-1252, false"
-    })
-    void everyEncodingGivesTheSameText(Charset encoding, boolean hasMark) throws IOException {
-        Path file = Files.writeString(folder.resolve("text"), (hasMark ? "\uFEFF" : "") + TEXT, encoding);
-
-        assertThat(TextFile.read(file)).isEqualTo(TEXT);
+    @Test
+    void byteOrderMarkIsNoPartOfTheText() throws IOException {
+        assertThat(TextFile.read(Files.writeString(folder.resolve("text"), "\uFEFF" + TEXT)))
+                .isEqualTo(TEXT);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "a", "é", "пароль", "a\uFEFFb"})
+    @ValueSource(strings = {"", "a", "é", "пароль", "a\uFEFFb", "\uFFFD"})
     void utf8StaysAsItIs(String text) throws IOException {
         assertThat(TextFile.read(Files.writeString(folder.resolve("text"), text)))
                 .isEqualTo(text);
     }
 
-    @Test
-    void otherEncodingsAndEndlessFilesAreRefusedByName() throws IOException {
-        Path file = Files.writeString(folder.resolve("text"), TEXT, Charset.forName("UTF-32LE"));
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            windows-1252   | Zürich | :2: the text is not UTF-8
+            x-UTF-16LE-BOM | Bern   | :1: the text is not UTF-8
+            UTF-16         | Bern   | :1: the text is not UTF-8
+            UTF-16LE       | Bern   | ' has zero bytes, as UTF-16 does'
+            """)
+    void otherEncodingIsRefusedWithTheFileAndTheRemedy(Charset encoding, String city, String cause) throws IOException {
+        Path file = Files.writeString(folder.resolve("text"), "# City\r\n" + city, encoding);
 
-        assertThatThrownBy(() -> TextFile.read(file)).hasMessageStartingWith(file + " is not text");
+        assertThatThrownBy(() -> TextFile.read(file)).hasMessage(file + cause + "; save it as UTF-8");
+    }
+
+    @Test
+    void endlessFileIsRefusedByName() {
         assertThatThrownBy(() -> TextFile.read(Path.of("/dev/zero"))).hasMessageStartingWith("/dev/zero has more than");
     }
 }

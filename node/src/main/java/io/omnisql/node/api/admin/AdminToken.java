@@ -13,20 +13,29 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The token that callers of the admin API must send. The file is read for each request, so a new token takes effect at once.
- *
- * @param file contains only the token, or the whole header {@code Authorization: Bearer TOKEN}, which {@code curl -H @FILE} accepts
- */
-record AdminToken(Path file) {
+/** The token that callers of the admin API must send. The file is read for each request, so a new token takes effect at once. */
+final class AdminToken {
+    private static final Logger LOG = Logger.getLogger(AdminToken.class);
     private static final String HEADER = "Authorization: ";
     static final String SCHEME = "Bearer ";
     private static final int FILE_BYTES_MAX = 4096;
     private static final int TOKEN_BYTES = 32;
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+    private final Path file;
+
+    /** Anybody can send requests, so each failure is logged once. */
+    private final AtomicReference<String> loggedCause = new AtomicReference<>("");
+
+    /** The file contains only the token, or the whole header {@code Authorization: Bearer TOKEN}, which {@code curl -H @FILE} accepts. */
+    AdminToken(Path file) {
+        this.file = file;
+    }
 
     /** Uses the token in this file. If the file does not exist, creates it with a new token; only its owner can read it. */
     static AdminToken generated(Path file) throws IOException {
@@ -47,15 +56,22 @@ record AdminToken(Path file) {
         if (authorization == null || !authorization.startsWith(SCHEME)) {
             return "a bearer token is needed";
         }
-        // A header arrives with one character for each byte.
+        // A header arrives with one character for each byte. A script that copies it from a file also copies the byte
+        // order mark.
         byte[] sent = authorization.substring(SCHEME.length()).getBytes(StandardCharsets.ISO_8859_1);
-        byte[] shown = TextFile.decode(sent).strip().getBytes(StandardCharsets.UTF_8);
+        byte[] shown = new String(sent, StandardCharsets.UTF_8)
+                .replace("\uFEFF", "")
+                .strip()
+                .getBytes(StandardCharsets.UTF_8);
         try {
             byte[] token = token();
             boolean isRight = token.length > 0 && MessageDigest.isEqual(token, shown);
             return isRight ? null : "the token is wrong";
         } catch (IOException e) {
-            return "the token cannot be read on this node";
+            if (!e.toString().equals(loggedCause.getAndSet(e.toString()))) {
+                LOG.errorf("The admin token cannot be read: cause=%s", e.toString());
+            }
+            return "the token cannot be read on this node; its log has the cause";
         }
     }
 

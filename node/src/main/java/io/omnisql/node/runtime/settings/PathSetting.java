@@ -1,6 +1,7 @@
 package io.omnisql.node.runtime.settings;
 
-import io.omnisql.base.file.TextFile;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import jakarta.annotation.Priority;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,14 +46,13 @@ public final class PathSetting implements Converter<Path> {
         }
     }
 
-    /** Quarkus reads certificates and keys itself. It copes with everything else that editors do to them. */
+    /** Quarkus reads certificates and keys itself, and would name neither this file nor its encoding. */
     private static boolean isPemInUtf16(Path path) {
         if (!Files.isRegularFile(path)) {
             return false;
         }
         try (InputStream in = Files.newInputStream(path)) {
-            byte[] head = in.readNBytes(HEAD_BYTES);
-            return TextFile.isUtf16(head) && TextFile.decode(head).contains("-----BEGIN ");
+            return new String(in.readNBytes(HEAD_BYTES), ISO_8859_1).contains("-\0B\0E\0G\0I\0N");
         } catch (IOException reportedByItsReader) {
             return false;
         }

@@ -1,6 +1,5 @@
 package io.omnisql.node.runtime.settings;
 
-import io.omnisql.base.file.TextFile;
 import io.omnisql.node.cluster.transport.ClusterSecret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +9,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
 
 /** The file with the secret that the nodes of a cluster use to authenticate each other. */
@@ -19,6 +19,9 @@ public final class PeerSecretFile {
             ConcurrentHashMap.newKeySet(); // The node reads its file again for each discovery.
     private static final String KEY = "omnisql.peer.secret-file";
     private static final long BYTES_MAX = 4L * ClusterSecret.CHARS_MAX; // In UTF-8, with white space around it.
+
+    /** A byte order mark, a byte that is not UTF-8, or a part of UTF-16 or CRLF. */
+    private static final Pattern TRACE_OF_EDITOR = Pattern.compile("[\uFEFF\uFFFD\0\r]");
 
     private PeerSecretFile() {}
 
@@ -38,12 +41,10 @@ public final class PeerSecretFile {
         }
     }
 
-    /** The bytes are always read as UTF-8, even with a byte order mark: running peers have derived their secret in this way. */
+    /** Unlike in a text file, no byte is refused and a byte order mark counts: running peers have derived their key in this way. */
     private static String text(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        String text = new String(bytes, StandardCharsets.UTF_8).strip();
-        boolean dependsOnEditor = !text.equals(TextFile.decode(bytes).strip()) || text.contains("\r");
-        if (dependsOnEditor && WARNED.add(file)) {
+        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
+        if (TRACE_OF_EDITOR.matcher(text).find() && WARNED.add(file)) {
             LOG.warnf(
                     "%s: %s has a byte order mark or several lines with CRLF, or is not UTF-8. That counts as part of the secret, so"
                             + " every node needs an exact copy of this file",

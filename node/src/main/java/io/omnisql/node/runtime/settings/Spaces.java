@@ -1,11 +1,11 @@
 package io.omnisql.node.runtime.settings;
 
 import io.omnisql.base.file.SettingsFile;
-import io.omnisql.base.file.TextFile;
 import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptorContext;
 import io.smallrye.config.ConfigValue;
 import java.io.File;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,7 +35,7 @@ public final class Spaces implements ConfigSourceInterceptor {
 
     /** Earlier releases kept the spaces and read Latin-1 as UTF-8. A node must still find the folder that it has created then. */
     private static String dataFolder(String value) {
-        String misread = new String(value.getBytes(TextFile.LATIN_1), StandardCharsets.UTF_8);
+        String misread = new String(value.getBytes(Charset.forName("windows-1252")), StandardCharsets.UTF_8);
         return Stream.of(value, SettingsFile.strip(value), misread)
                 .filter(Spaces::hasFiles)
                 .findFirst()

@@ -27,7 +27,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -226,15 +225,15 @@ class AdminApiTest {
     }
 
     @Test
-    void tokenFileMayComeFromAnyEditor() throws IOException, InterruptedException {
+    void tokenFileMayHaveAByteOrderMarkButNoOtherEncoding() throws IOException, InterruptedException {
         Path token = folder.resolve("token");
         api.open(requests, requests, requests, Optional.of(token), folder);
 
-        for (Charset encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-            Files.writeString(token, "\uFEFFAuthorization: Bearer first \r\n", encoding);
-            assertThat(get("membership", "Authorization", "Bearer first").statusCode())
-                    .isEqualTo(200);
-        }
+        Files.writeString(token, "\uFEFFAuthorization: Bearer first \r\n");
+        assertThat(get("membership", "Authorization", "Bearer first").statusCode())
+                .isEqualTo(200);
+        Files.writeString(token, "first", StandardCharsets.UTF_16);
+        assertThat(get("membership", "Authorization", "Bearer first").body()).contains("its log has the cause");
         Files.writeString(token, "\uFEFF\r\n");
         assertThat(get("membership", "Authorization", "Bearer x").statusCode()).isEqualTo(401);
     }

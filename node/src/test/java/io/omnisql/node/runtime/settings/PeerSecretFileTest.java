@@ -1,5 +1,8 @@
 package io.omnisql.node.runtime.settings;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.cluster.transport.ClusterSecret;
@@ -16,7 +19,11 @@ class PeerSecretFileTest {
     Path folder;
 
     private void assertSecret(String saved, String expected) throws IOException {
-        Path file = Files.writeString(Files.createTempFile(folder, "secret", ""), saved);
+        assertSecret(saved.getBytes(UTF_8), expected);
+    }
+
+    private void assertSecret(byte[] saved, String expected) throws IOException {
+        Path file = Files.write(Files.createTempFile(folder, "secret", ""), saved);
 
         assertThat(PeerSecretFile.read(file)).extracting("key").isEqualTo(key(expected));
     }
@@ -34,5 +41,12 @@ class PeerSecretFileTest {
     @Test
     void byteOrderMarkStaysPartOfTheSecret() throws IOException {
         assertSecret("\uFEFF" + SECRET, "\uFEFF" + SECRET);
+    }
+
+    @Test
+    void secretThatIsNotUtf8KeepsItsKey() throws IOException {
+        assertSecret((SECRET + "ü").getBytes(ISO_8859_1), SECRET + "\uFFFD");
+        assertSecret(
+                ("\uFEFF" + SECRET).getBytes(UTF_16LE), "\uFFFD\uFFFD" + new String(SECRET.getBytes(UTF_16LE), UTF_8));
     }
 }
