@@ -1,11 +1,9 @@
 package io.omnisql.router;
 
-import io.omnisql.base.file.SettingsLine;
-import io.omnisql.base.file.TextFile;
+import io.omnisql.base.file.SettingsFile;
 import io.omnisql.router.adoption.NotAdoptable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Level;
 import java.util.stream.Stream;
@@ -38,10 +36,10 @@ public final class RouterMain {
     }
 
     private static void warnOfMistakes(Path file) throws IOException {
-        List<SettingsLine> lines = SettingsLine.allOf(TextFile.read(file));
-        for (SettingsLine line : lines) {
-            line.contradictionIn(lines)
-                    .or(line::mistakeInValue)
+        SettingsFile settings = SettingsFile.read(file);
+        for (SettingsFile.Line line : settings.lines()) {
+            settings.contradiction(line)
+                    .or(line::doubt)
                     .ifPresent(mistake -> Logger.getLogger(RouterMain.class)
                             .warnf(
                                     "Check the settings: line=%d key=%s message=%s",

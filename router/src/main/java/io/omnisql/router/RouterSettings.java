@@ -1,7 +1,6 @@
 package io.omnisql.router;
 
 import io.omnisql.base.file.SettingsFile;
-import io.omnisql.base.file.TextFile;
 import io.omnisql.base.hba.HbaFile;
 import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.base.settings.SettingException;
@@ -60,16 +59,24 @@ record RouterSettings(
             Optional<Path> binaries,
             Optional<Path> control) {}
 
-    /** Throws {@link IllegalArgumentException} with the key's name if a setting is missing, wrong or unknown. */
+    /** Throws {@link IllegalArgumentException} with the key and its line if a setting is missing, wrong or unknown. */
     static RouterSettings read(Path file) {
         try {
-            Map<String, String> written = SettingsFile.parse(TextFile.read(file));
-            var values = new Settings(PREFIX, key -> SettingsFile.value(written.get(key)));
+            return of(SettingsFile.read(file));
+        } catch (IOException e) {
+            throw new IllegalArgumentException("a file cannot be read: " + e, e);
+        }
+    }
+
+    private static RouterSettings of(SettingsFile file) throws IOException {
+        Map<String, String> written = file.values();
+        var values = new Settings(PREFIX, key -> SettingsFile.value(written.get(key)));
+        try {
             RouterSettings settings = of(values, groups(values, written.keySet()));
             values.refuseUnknown(written.keySet());
             return settings;
-        } catch (IOException e) {
-            throw new IllegalArgumentException("a file cannot be read: " + e, e);
+        } catch (SettingException e) {
+            throw e.locatedIn(file);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,12 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RouterSettingsTest {
     @TempDir
     Path folder;
 
-    private Path file(String more, java.nio.charset.Charset encoding) throws IOException {
+    private Path file(String more, Charset encoding) throws IOException {
         Path secret = folder.resolve("secret");
         Files.setPosixFilePermissions(
                 Files.writeString(secret, "s".repeat(32) + "\n"), PosixFilePermissions.fromString("rw-------"));
@@ -26,17 +28,30 @@ class RouterSettingsTest {
                 + secret + "\n" + more;
         return Files.writeString(
                 folder.resolve("router.properties"),
-                lines.replaceAll("(?m)^(?=.)", "omnisql.router.").replace("\n", "\r\n"),
+                "\uFEFF" + lines.replaceAll("(?m)^(?=.)", "omnisql.router.").replace("\n", "\r\n"),
                 encoding);
     }
 
     @Test
-    void readsAFileOfAnyEditor() throws IOException {
-        RouterSettings settings = RouterSettings.read(file("retired-groups = 3, 4 ", StandardCharsets.UTF_16));
+    void readsAFileWithAByteOrderMarkAndCrlf() throws IOException {
+        RouterSettings settings = RouterSettings.read(file("retired-groups = 3, 4 ", StandardCharsets.UTF_8));
         assertThat(settings.groups().get(1))
                 .extracting(InetSocketAddress::getHostString)
                 .containsExactly("127.0.0.1", "::1");
         assertThat(settings.retired()).containsExactly(3, 4);
+    }
+
+    @Test
+    void fileInUtf16IsRefusedByName() throws IOException {
+        Path file = file("", StandardCharsets.UTF_16LE);
+        assertThatThrownBy(() -> RouterSettings.read(file)).hasMessageContaining(file + ":1: the text is not UTF-8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sql.prot=7", "insecure=true # a trusted network"})
+    void namesTheLineOfAMistake(String line) throws IOException {
+        Path file = file(line, StandardCharsets.UTF_8);
+        assertThatThrownBy(() -> RouterSettings.read(file)).hasMessageEndingWith("(" + file + ":6)");
     }
 
     @ParameterizedTest

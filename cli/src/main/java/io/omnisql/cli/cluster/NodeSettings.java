@@ -3,7 +3,6 @@ package io.omnisql.cli.cluster;
 import io.omnisql.base.file.SettingsFile;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
-import io.omnisql.cli.system.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -35,9 +34,9 @@ public final class NodeSettings {
     public static NodeSettings of(Path file, Map<String, String> environment) {
         NodeSettings fromFile;
         try {
-            fromFile = new NodeSettings(SettingsFile.parse(TextFiles.read(file)));
+            fromFile = new NodeSettings(SettingsFile.read(file).values());
         } catch (IOException e) {
-            throw new Failure(ExitCode.USAGE, file + " is not a file of settings: " + e.getMessage());
+            throw Failure.cannot("read " + file, e);
         }
         var fromEnvironment = new NodeSettings(environment);
         boolean fileWins = fromFile.number("config_ordinal", ENVIRONMENT_ORDINAL) >= ENVIRONMENT_ORDINAL;

@@ -49,16 +49,23 @@ public final class ProfileFile {
      * @throws SettingException if the file or a value is missing or wrong
      */
     public static LoadProfile read(Path file, Map<String, String> environment) {
-        Map<String, String> properties;
+        SettingsFile properties;
         try {
             // No value of a profile ends with a space, so every backslash before trailing spaces continues its line.
             String text = TRAILING_SPACES.matcher(readText("profile", file)).replaceAll("");
-            properties = SettingsFile.parse(text);
+            properties = SettingsFile.parse(file.toString(), text);
         } catch (IOException error) {
             throw new SettingException("profile", "not a properties file: " + error.getMessage());
         }
         String fileName = file.getFileName().toString().replaceFirst("\\.properties$", "");
-        return new ProfileFile(fileName, new ProfileSource(properties, environment)).profile();
+        var reader = new ProfileFile(fileName, new ProfileSource(properties.values(), environment));
+        LoadProfile profile = reader.profile();
+        try {
+            reader.values.refuseUnknown(reader.source.keys());
+        } catch (SettingException unknown) {
+            throw unknown.locatedIn(properties);
+        }
+        return profile;
     }
 
     private LoadProfile profile() {
@@ -68,7 +75,7 @@ public final class ProfileFile {
         }
         String location = values.text("location", "unknown");
         SessionSettings session = session();
-        LoadProfile profile = new LoadProfile(
+        return new LoadProfile(
                 name,
                 location,
                 session,
@@ -81,8 +88,6 @@ public final class ProfileFile {
                 values.duration("drain.timeout", Duration.ofSeconds(10)),
                 values.path("output", "results/" + name),
                 effective(session));
-        values.refuseUnknown(source.keys());
-        return profile;
     }
 
     private SessionSettings session() {

@@ -61,10 +61,10 @@ class SavedSettingsIT {
                 quarkus.tls.sql.key-store.pem.0.key=%s
                 """.formatted(
                         node.peerPort(),
-                        save("password", TestCluster.PASSWORD + "\n", UTF_16LE),
+                        save("password", TestCluster.PASSWORD + "\n", UTF_8),
                         save("tls.crt", Files.readString(tls.certFile()), UTF_8),
                         save("tls.key", Files.readString(tls.keyFile()), UTF_8));
-        node.set("SMALLRYE_CONFIG_LOCATIONS", save("node.properties", settings, UTF_16LE));
+        node.set("SMALLRYE_CONFIG_LOCATIONS", save("node.properties", settings, UTF_8));
         node.set("OMNISQL_BOOTSTRAP_NONCE", "once");
         node.set("OMNISQL_CLUSTER_ID", "");
         Path peerSecret = folder.resolve("peer-secret");
@@ -97,7 +97,7 @@ class SavedSettingsIT {
                 omnisql.postgres.parameters.shared_preload_libraries = 'auto_explain'
                 """.formatted(tls.certFile(), tls.keyFile());
         String mistakes = """
-                omnisq.backup.location=/backups
+                omnisql.node.location=north # a zone
                 omnisql.postgres.parameters.auto_explain.log_min_duraton=1s
                 omnisql.postgres.parameters.auto_explain.log_format=jason
                 """;
@@ -106,12 +106,12 @@ class SavedSettingsIT {
         try (var cluster = TestCluster.start(temporary, 1, Map.of("SMALLRYE_CONFIG_LOCATIONS", file.toString()))) {
             TestNode node = cluster.leader();
             assertThat(cluster.query("SHOW search_path")).containsExactly("\"$user\", public");
-            awaitWarnings(node, "line 7 is ignored", "auto_explain.log_format, auto_explain.log_min_duraton");
+            awaitWarnings(node, "node.properties:7", "auto_explain.log_format, auto_explain.log_min_duraton");
 
             String certificate = Files.readString(tls.certFile());
             Files.writeString(tls.certFile(), "no certificate");
             Files.writeString(file, clean + "omnisql.postgres.parameters.shared_buffers=48MB\nomnisql.sql.timeout=9s");
-            awaitWarnings(node, "certificate_refused", "restarts: shared_buffers", "restarts: omnisql.sql.timeout");
+            awaitWarnings(node, "certificate_refused", "restarts: shared_buffers", "omnisql.sql.timeout");
             assertThat(node.get("/q/metrics")).contains("omnisql_warnings{kind=\"restart_pending\"} 2.0");
 
             Files.writeString(tls.certFile(), certificate);
@@ -143,6 +143,22 @@ class SavedSettingsIT {
         save("ca.crt", "-----BEGIN CERTIFICATE-----\n", UTF_16LE);
 
         assertRefused(node.run(), "quarkus.tls.trust-store.pem.certs", "encoded in UTF-16");
+    }
+
+    @Test
+    void wrongLineIsRefusedWithItsPlace() throws IOException {
+        TestNode node = node();
+        node.set("SMALLRYE_CONFIG_LOCATIONS", save("node.properties", "\nomnisql.insecure=true # for now\n", UTF_8));
+
+        assertRefused(node.run(), "node.properties:2", "followed by a comment");
+    }
+
+    @Test
+    void switchThatIsNeitherTrueNorFalseIsRefused() throws IOException {
+        TestNode node = node();
+        node.set("OMNISQL_SQL_TLS_REQUIRED", "ture");
+
+        assertRefused(node.run(), "omnisql.sql.tls-required", "a switch is true or false");
     }
 
     @Test

@@ -10,10 +10,30 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsFileTest {
+    private static SettingsFile parse(String text) throws IOException {
+        return SettingsFile.parse("a.properties", text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r", "\r\n"})
+    void eachSettingHasTheNumberOfItsFirstLine(String end) throws IOException {
+        String text = "\n# no continuation \\\na=1,\\\n  #2\n\u00A0\n  b=c:\\\\\n! comment\nc=3\\";
+
+        assertThat(parse(text.replace("\n", end)).lines())
+                .extracting(line -> line.number() + " " + line.key() + "=" + line.value())
+                .containsExactly("3 a=1,#2", "6 b=c:\\", "8 c=3");
+    }
+
+    @Test
+    void longValueIsRead() throws IOException {
+        assertThat(parse("a=" + "b\\t".repeat(100_000)).values().get("a")).hasSize(200_000);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"\n", "\r", "\r\n", " \t\r\n", "\u00A0\n"})
     void backslashContinuesALineWithAnyEnd(String end) throws IOException {
-        Map<String, String> values = SettingsFile.parse("# nodes\nlist = a,\\\nb\\\n  c\nempty =\n".replace("\n", end));
+        Map<String, String> values = parse("# nodes\nlist = a,\\\nb\\\n  c\nempty =\n".replace("\n", end))
+                .values();
 
         assertThat(values).containsOnlyKeys("list", "empty");
         assertThat(SettingsFile.value(values.get("list"))).contains("a,bc");
@@ -22,13 +42,13 @@ class SettingsFileTest {
 
     @Test
     void escapedSpaceEndsAValue() throws IOException {
-        assertThat(SettingsFile.parse("a=one\\ \nb=two")).isEqualTo(Map.of("a", "one ", "b", "two"));
+        assertThat(parse("a=one\\ \nb=two").values()).isEqualTo(Map.of("a", "one ", "b", "two"));
     }
 
     @Test
     void malformedEscapeIsRefusedWithAdvice() {
-        assertThatThrownBy(() -> SettingsFile.parse("folder=C:\\users"))
+        assertThatThrownBy(() -> parse("\nfolder=C:\\users"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("Write a backslash as");
+                .hasMessageContainingAll("a.properties:2", "Write a backslash as");
     }
 }

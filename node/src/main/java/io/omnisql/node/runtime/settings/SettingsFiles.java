@@ -3,7 +3,6 @@ package io.omnisql.node.runtime.settings;
 import static io.smallrye.config.SmallRyeConfig.SMALLRYE_CONFIG_LOCATIONS;
 
 import io.omnisql.base.file.SettingsFile;
-import io.omnisql.base.file.SettingsLine;
 import io.omnisql.base.file.TextFile;
 import io.omnisql.base.settings.ParameterCatalog;
 import io.omnisql.base.settings.ParameterValue;
@@ -13,7 +12,6 @@ import io.smallrye.config.ConfigSourceContext;
 import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptorContext;
 import io.smallrye.config.ConfigValue;
-import io.smallrye.config.ConfigValueConfigSource.ConfigValueProperties;
 import io.smallrye.config.MapBackedConfigValueConfigSource;
 import io.smallrye.config.common.utils.StringUtil;
 import java.io.File;
@@ -22,6 +20,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.net.URL;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,14 +28,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the files that {@code smallrye.config.locations} names. It takes the place of SmallRye Config's own loader, which accepts only
- * UTF-8 without a byte order mark, and only paths that are also valid URIs.
+ * Loads the files that {@code smallrye.config.locations} names. It takes the place of SmallRye Config's own loader, which takes a byte
+ * order mark for a part of the first key, drops the backslashes of quoted parameters, and accepts only paths that are also valid URIs.
  */
 public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
     private static final Logger LOG = Logger.getLogger(SettingsFiles.class);
@@ -52,6 +50,11 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
             "(?<!\\\\\\n)^([ \\t]*(?:%\\S+?\\.)?" + Pattern.quote(ParameterCatalog.KEY_PREFIX)
                     + "[\\w.\"]++[ \\t]*+[=:]?\\h*+)" + ParameterValue.QUOTED + "$",
             Pattern.MULTILINE | Pattern.UNIX_LINES);
+
+    /** SmallRye Config refuses the unknown keys that begin with {@code omnisql.}, and Quarkus logs its own. */
+    private static final Pattern READ_KEY = Pattern.compile("(omnisql|quarkus|smallrye|mp)\\..+|config_ordinal");
+
+    private static final Pattern SWITCH_WITH_COMMENT = Pattern.compile("(?i)(true|false)\\h*#.*");
 
     /** Hides the locations from SmallRye Config's own loader, and from Quarkus, which would parse them as URIs too. */
     public static final class Locations implements ConfigSourceInterceptor {
@@ -72,21 +75,12 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
         private static final long serialVersionUID = 1;
 
         private final String text;
-        private final transient List<SettingsLine> lines;
+        private final transient SettingsFile file;
 
-        Source(String name, String text, List<SettingsLine> lines, Map<String, ConfigValue> values, int ordinal) {
-            super(name, values, ordinal);
+        Source(String url, String text, SettingsFile file, Map<String, ConfigValue> values, int ordinal) {
+            super(url, values, ordinal);
             this.text = text;
-            this.lines = lines;
-        }
-
-        List<SettingsLine> lines() {
-            return lines;
-        }
-
-        /** Without the rest of the URL, which can have a password. */
-        String fileName() {
-            return getName().replaceFirst("\\?.*", "").replaceFirst(".*/", "").replace("%20", " ");
+            this.file = file;
         }
 
         /** This object if the file is unchanged or not local; otherwise its new settings. */
@@ -97,11 +91,36 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
         }
     }
 
-    /** The files among the sources of these settings. */
-    static Stream<Source> of(Config config) {
-        return StreamSupport.stream(config.getConfigSources().spliterator(), false)
-                .filter(Source.class::isInstance)
-                .map(Source.class::cast);
+    /** The files among these sources. */
+    static Stream<SettingsFile> of(Iterable<ConfigSource> sources) {
+        return StreamSupport.stream(sources.spliterator(), false)
+                .flatMap(source -> source instanceof Source known ? Stream.of(known.file) : Stream.empty());
+    }
+
+    /** Throws {@link IllegalArgumentException}, with its place, for a line that nothing reads, and for a comment after a switch. */
+    static void check(List<ConfigSource> sources) {
+        List<SettingsFile> files = of(sources).toList();
+        for (SettingsFile file : files) {
+            for (SettingsFile.Line line : file.lines()) {
+                String key = withoutProfile(line.key());
+                // The key of a stray line can be anything, also a password.
+                if (!READ_KEY.matcher(key).matches() && !isInExpression(key, files)) {
+                    throw new IllegalArgumentException(file.place(line) + ": the key does not begin with omnisql. or"
+                            + " quarkus. in lower case. Correct it, or begin the line with #");
+                }
+                if (!key.startsWith(ParameterCatalog.KEY_PREFIX)
+                        && SWITCH_WITH_COMMENT.matcher(line.value()).matches()) {
+                    throw new IllegalArgumentException(file.place(line) + ": " + key
+                            + " is followed by a comment. Move that to a line of its own");
+                }
+            }
+        }
+    }
+
+    private static boolean isInExpression(String key, List<SettingsFile> files) {
+        return files.stream()
+                .flatMap(file -> file.values().values().stream())
+                .anyMatch(value -> value.contains("${" + key + "}") || value.contains("${" + key + ":"));
     }
 
     /** The key without a beginning such as {@code %prod.} */
@@ -120,6 +139,7 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
         List<ConfigSource> sources;
         try {
             sources = loadConfigSources(uris(locations), given.getConfigSourceOrdinal());
+            check(sources);
         } catch (IllegalArgumentException e) {
             throw refused(e.getCause() instanceof IOException cause ? cause.toString() : e.getMessage());
         }
@@ -168,21 +188,27 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
         }
     }
 
-    private static Source parse(String name, String text, int ordinal) throws IOException {
-        var values = new ConfigValueProperties(name, ordinal);
-        List<SettingsLine> lines;
-        try {
-            String properties = asProperties(text);
-            SettingsFile.load(properties, values::load);
-            lines = SettingsLine.allOf(properties);
-        } catch (IOException malformed) {
-            throw new IOException(name + ": " + malformed.getMessage(), malformed);
+    private static Source parse(String url, String text, int usualOrdinal) throws IOException {
+        // Warnings are public, and the rest of the URL can have a password.
+        String name = url.replaceFirst("\\?.*", "").replaceFirst(".*/", "").replace("%20", " ");
+        SettingsFile file = SettingsFile.parse(name, asProperties(text));
+        int ordinal = ordinal(file, usualOrdinal);
+        Map<String, ConfigValue> values = new HashMap<>();
+        for (SettingsFile.Line line : file.lines()) {
+            warnOfSpaceInSecret(file, line);
+            values.put(
+                    line.key(),
+                    ConfigValue.builder()
+                            .withName(line.key())
+                            .withValue(line.value())
+                            .withRawValue(line.value())
+                            .withConfigSourceName(url)
+                            .withConfigSourceOrdinal(ordinal)
+                            .withLineNumber(line.number())
+                            .build());
         }
-        values.values().forEach(SettingsFiles::warnOfSpaceInSecret);
-        ConfigValue chosen = values.remove(ConfigSource.CONFIG_ORDINAL);
-        int rank = chosen == null ? ordinal : ordinal(chosen);
-        values.replaceAll((key, value) -> value.withConfigSourceOrdinal(rank));
-        return new Source(name, text, lines, values, rank);
+        values.remove(ConfigSource.CONFIG_ORDINAL); // SmallRye Config would parse it with its spaces.
+        return new Source(url, text, file, values, ordinal);
     }
 
     /** Within PostgreSQL's quotes a backslash is PostgreSQL's, and the comment after them is no expression. */
@@ -193,21 +219,22 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
                         Matcher.quoteReplacement(line.group(1) + line.group(2).replace("\\", "\\\\")));
     }
 
-    private static int ordinal(ConfigValue given) throws IOException {
+    private static int ordinal(SettingsFile file, int usual) throws IOException {
         try {
-            return Integer.parseInt(SettingsFile.strip(given.getValue()));
+            return SettingsFile.value(file.values().get(ConfigSource.CONFIG_ORDINAL))
+                    .map(Integer::parseInt)
+                    .orElse(usual);
         } catch (NumberFormatException e) {
-            throw new IOException(given.getLocation() + ": " + given.getName() + " is not a number", e);
+            throw new IOException(file.name() + ": " + ConfigSource.CONFIG_ORDINAL + " is not a number", e);
         }
     }
 
-    private static void warnOfSpaceInSecret(ConfigValue setting) {
-        String value = setting.getValue();
-        if (EffectiveConfig.isSecret(setting.getName())
-                && !SettingsFile.strip(value).equals(value)) {
+    private static void warnOfSpaceInSecret(SettingsFile file, SettingsFile.Line line) {
+        if (EffectiveConfig.isSecret(line.key())
+                && !SettingsFile.strip(line.value()).equals(line.value())) {
             LOG.warnf(
                     "A secret ends with a space, which counts as part of it: key=%s location=%s",
-                    setting.getName(), setting.getLocation());
+                    line.key(), file.place(line));
         }
     }
 }

@@ -66,11 +66,16 @@ public final class SettingsSources {
         return builder().build();
     }
 
-    /** The settings of the last poll, as a node would read them at its start. Throws {@code ConfigValidationException} for a wrong key or type. */
+    /**
+     * The settings of the last poll, as a node would read them at its start. Throws {@code ConfigValidationException} or
+     * {@link IllegalArgumentException} if it would refuse them.
+     */
     NodeConfig mapped() {
+        SettingsFiles.check(sources);
         return builder()
                 .withConverter(Duration.class, CONVERTER_PRIORITY, new DurationConverter())
                 .withConverter(Path.class, CONVERTER_PRIORITY, new PathSetting())
+                .withConverter(Boolean.class, CONVERTER_PRIORITY, new SwitchSetting())
                 .withMapping(NodeConfig.class)
                 .build()
                 .getConfigMapping(NodeConfig.class);

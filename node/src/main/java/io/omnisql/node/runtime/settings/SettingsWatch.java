@@ -1,6 +1,5 @@
 package io.omnisql.node.runtime.settings;
 
-import io.omnisql.base.file.SettingsLine;
 import io.omnisql.base.health.Warning;
 import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.SmallRyeConfig;
@@ -91,9 +90,8 @@ public final class SettingsWatch {
 
     private Stream<Warning> differences() {
         List<String> changed = Stream.of(started, current)
-                .flatMap(SettingsFiles::of)
-                .flatMap(file -> file.lines().stream())
-                .map(SettingsLine::key)
+                .flatMap(config -> SettingsFiles.of(config.getConfigSources()))
+                .flatMap(file -> file.values().keySet().stream())
                 .map(SettingsFiles::withoutProfile)
                 .filter(key -> key.startsWith("omnisql.") || key.startsWith("quarkus."))
                 .filter(key -> !Objects.equals(value(started, key), value(current, key)))
@@ -125,8 +123,9 @@ public final class SettingsWatch {
     /** Only a line of a file counts: nobody can correct the environment of a running node. */
     private Stream<Warning> overridden(String key, String used) {
         String source = current.getConfigValue(key).getSourceName();
-        boolean isInFile =
-                SettingsFiles.of(current).anyMatch(file -> file.getName().equals(source));
+        boolean isInFile = current.getConfigSource(source)
+                .filter(SettingsFiles.Source.class::isInstance)
+                .isPresent();
         String value = value(current, key);
         return value == null || value.equals(used) || !isInFile
                 ? Stream.empty()

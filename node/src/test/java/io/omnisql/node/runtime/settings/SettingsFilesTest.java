@@ -1,14 +1,12 @@
 package io.omnisql.node.runtime.settings;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.runtime.configuration.DurationConverter;
+import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
@@ -20,12 +18,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Settings as people save them. The services are discovered, as in a node. */
@@ -77,22 +73,67 @@ class SettingsFilesTest {
         assertThat(config.getConfigValue("omnisql.sql.port").getSourceOrdinal()).isEqualTo(270);
     }
 
-    static Stream<Arguments> variants() {
-        return Stream.of(
-                Arguments.of(CLEAN, UTF_8),
-                Arguments.of("\uFEFF" + CLEAN, UTF_8),
-                Arguments.of("\uFEFF" + CLEAN.replace("\n", "\r\n"), UTF_16LE),
-                Arguments.of(CLEAN, UTF_16),
-                Arguments.of(CLEAN.replace("\n", "\r"), UTF_8),
-                Arguments.of(CLEAN, ISO_8859_1),
-                Arguments.of(CLEAN.replace("\n", " \t\r\n"), UTF_8),
-                Arguments.of(CLEAN.replace("\n", "\u00A0\n"), UTF_8));
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r", " \t\r\n", "\u00A0\n"})
+    void byteOrderMarkAndLineEndsChangeNoSetting(String end) throws IOException {
+        assertClean(load(CLEAN.replace("\n", end), UTF_8));
+        assertClean(load("\uFEFF" + CLEAN.replace("\n", end), UTF_8));
     }
 
-    @ParameterizedTest(name = "{index}: {1}")
-    @MethodSource("variants")
-    void everyEditorGivesTheSameSettings(String text, Charset encoding) throws IOException {
-        assertClean(load(text, encoding));
+    @ParameterizedTest
+    @ValueSource(strings = {"x-UTF-16LE-BOM", "UTF-16", "ISO-8859-1"})
+    void otherEncodingIsRefusedWithTheFileAndTheLine(Charset encoding) {
+        assertThatThrownBy(() -> load(CLEAN, encoding))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageEndingWith("node.properties:1: the text is not UTF-8; save it as UTF-8");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            omnisql.sql.prot=hidden                | does not map
+            omnisq.backup.location=/hidden         | does not begin with omnisql.
+            Omnisql.sql.timeout=1s                 | does not begin with omnisql.
+            OMNISQL_SQL_TIMEOUT=1s                 | does not begin with omnisql.
+            export omnisql.sql.timeout=1s          | does not begin with omnisql.
+            work_mem = 8MB                         | does not begin with omnisql.
+            ; hidden                               | does not begin with omnisql.
+            hidden                                 | does not begin with omnisql.
+            omnisql.sql.tls-required=true # hidden | followed by a comment
+            quarkus.tls.trust-all=False#hidden     | followed by a comment
+            omnisql.node.data-folder=C:\\users     | Write a backslash as
+            """)
+    void wrongLineIsRefusedWithItsPlaceAndWithoutItsValue(String line, String cause) {
+        assertThatThrownBy(() -> with(line + "\r\n"))
+                .isInstanceOfAny(ConfigurationException.class, ConfigValidationException.class)
+                .hasMessageContainingAll("node.properties:9", cause)
+                .hasMessageNotContaining("hidden");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ture", "yes # why", "\"true\""})
+    void switchThatIsNeitherTrueNorFalseIsRefused(String value) {
+        assertThatThrownBy(() -> with("omnisql.insecure=" + value))
+                .hasMessageContainingAll("omnisql.insecure", "a switch is true or false");
+
+        environment.put("OMNISQL_LOGGING_JSON", value);
+        assertThatThrownBy(() -> with("")).hasMessageContainingAll("omnisql.logging.json", "a switch is true or false");
+    }
+
+    @Test
+    void variablesOfKubernetesAndOfOtherProgramsDoNotStopTheStart() throws IOException {
+        environment.putAll(Map.of(
+                "OMNISQL_INSECURE", "true",
+                "OMNISQL_LOGGING_JSON", "false",
+                "OMNISQL_SERVICE_HOST", "10.0.0.1",
+                "OMNISQL_RW_PORT", "tcp://10.0.0.1:5432",
+                "OMNISQL_RW_PORT_5432_TCP_PROTO", "tcp",
+                "OMNISQL_JAVA_OPTS", "-Xmx1g",
+                "OMNISQL_DATA", "data"));
+
+        SmallRyeConfig config = load(CLEAN, UTF_8);
+
+        assertThat(config.getConfigMapping(NodeConfig.class).insecure()).isTrue();
+        assertThat(SettingsReview.of(config)).isEmpty();
     }
 
     @ParameterizedTest
@@ -114,19 +155,12 @@ class SettingsFilesTest {
     }
 
     @Test
-    void unusableFileIsRefusedWithTheCause() throws IOException {
+    void fileWithAnotherEndingIsRefused() throws IOException {
         Path misnamed = Files.writeString(folder.resolve("node.properties.txt"), CLEAN);
 
         assertThatThrownBy(() -> load(misnamed.toString()))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("does not end in .properties");
-        assertThatThrownBy(() -> load(CLEAN, Charset.forName("UTF-32")))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("node.properties is not text");
-        assertThatThrownBy(() -> with("omnisql.node.data-folder=C:\\users"))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("Write a backslash as");
-        assertThatThrownBy(() -> with("omnisql.sql.prot=1")).hasMessageContaining("node.properties:9");
     }
 
     @Test

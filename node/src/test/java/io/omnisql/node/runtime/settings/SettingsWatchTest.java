@@ -68,24 +68,12 @@ class SettingsWatchTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            OMNISQL.SQL.DEFAULT-READ-LEVEL=linearizable                      | line 4 is ignored
-            Omnisql.sql.timeout=1s                                           | line 4 is ignored
-            omnisq.backup.location=/hidden                                   | line 4 is ignored
-            OMNISQL_SQL_TIMEOUT=1s                                           | line 4 is ignored
-            export omnisql.sql.timeout=1s                                    | line 4 is ignored
-            work_mem = 8MB                                                   | line 4 is ignored
-            ; hidden                                                         | line 4 is ignored
-            hidden                                                           | line 4 is ignored
-            omnisql.sql.port=4                                               | line 1 (omnisql.sql.port): line 4 gives the same key
+            omnisql.sql.port=4                                               | node.properties:1 (omnisql.sql.port): line 4 gives the same key
             omnisql.backup.location                                          | has no = and no value
-            omnisql.node.location==hidden                                    | the second =
-            omnisql.node.location=hidden # a zone                            | looks like a comment
-            omnisql.node.location=hidden // a zone                           | looks like a comment
+            omnisql.node.location=hidden # a zone                            | a comment or quotes are part
             omnisql.node.location="hidden"                                   | quotes are part of the value
             omnisql.node.location = ‘hidden’                                 | quotes are part of the value
-            omnisql.node.location=hidden\\⏎omnisql.insecure=true             | another setting is part of the value
-            omnisql.backup.location=D:\\hidden                               | backslash is dropped
-            omnisql.sql.tls-required=ture                                    | counts as false
+            omnisql.node.location=hidden\\⏎omnisql.insecure=true             | the next setting is part of the value
             omnisql.postgres.parameters.search_path='hidden', 'public'       | search_path includes its quotes
             omnisql.postgres.parameters.search_path="hidden, public"         | search_path includes its quotes
             omnisql.postgres.parameters.search_path='hidden,\u00A0public'   | an invisible character
@@ -141,6 +129,7 @@ class SettingsWatchTest {
             cluster_name=\\'a\\\\'b'                   | a'b
             cluster_name=Jo's                          | Jo's
             work_mem = '8MB'                           | 8MB
+            jit = true # for reports                   | true
             work_mem = 8MB\t# for reports              | 8MB
             """)
     void parameterMeansWhatItMeansInPostgresqlConf(String line, String value) throws IOException {
@@ -160,21 +149,6 @@ class SettingsWatchTest {
         assertThat(config.getConfigMapping(NodeConfig.class).node().dataFolder())
                 .contains(Path.of("data # on the large disk"));
         assertThat(SettingsReview.of(config)).singleElement().asString().contains("comment", "rename that folder");
-    }
-
-    @Test
-    void misspeltVariableIsReportedAndThatOfAnotherProgramIsNot() throws IOException {
-        environment.putAll(Map.of(
-                "OMNISQL_BACKUP_LOCATON", "a",
-                "OMNISQL_SQL_TIMEOTU", "1s",
-                "OMNISQL_DATA", "b",
-                "OMNISQL_POSTGRES_FOLDER", "c"));
-
-        assertThat(SettingsReview.of(load("")))
-                .extracting(Warning::message)
-                .containsExactly(
-                        "The environment variable OMNISQL_BACKUP_LOCATON is ignored. Write OMNISQL_BACKUP_LOCATION",
-                        "The environment variable OMNISQL_SQL_TIMEOTU is ignored. Write OMNISQL_SQL_TIMEOUT");
     }
 
     @Test
@@ -202,7 +176,14 @@ class SettingsWatchTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"omnisql.sql.timout=5s", "omnisql.sql.timeout=soon", "omnisql.cluster.members.x=a:1", "a=\\u1"})
+            strings = {
+                "omnisql.sql.timout=5s",
+                "omnisql.sql.timeout=soon",
+                "omnisql.cluster.members.x=a:1",
+                "a=\\u1",
+                "omnisq.sql.timeout=5s",
+                "omnisql.insecure=ture"
+            })
     void changeWithWhichTheNodeWouldNotStartIsNoCallForARestart(String line) throws IOException {
         SettingsWatch watch = start("");
 
