@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The access token of a pod on GKE or of a machine on Compute Engine. OpenDAL would fetch one for each {@link OpenDalClient}, which is several
- * times a second during a restore, and it ignores {@code GCE_METADATA_HOST}. Thread-safe.
+ * times a second during a restore, and it ignores {@code GCE_METADATA_HOST}. Google's auth library would replace only the one request, with
+ * 5 MB of dependencies, and tells the status of a refusal only in the text of its error. Thread-safe.
  */
 final class GoogleIdentity {
     private static final String PATH =
