@@ -35,7 +35,7 @@ class OlderReleasesIT {
                     .atMost(TestCluster.TIMEOUT)
                     .untilAsserted(() -> assertThat(early.logFile()).content().contains("a release before 0.2.0"));
             load.awaitProgress("while one node is upgraded");
-            assertThat(early.isReady()).isFalse();
+            Upgrades.awaitProblem(early, "reaches no leader");
 
             cluster.running().forEach(TestNode::stop);
             cluster.startAll();
