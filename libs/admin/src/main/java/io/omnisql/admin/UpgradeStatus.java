@@ -1,5 +1,7 @@
 package io.omnisql.admin;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 
 /**
@@ -14,7 +16,7 @@ import java.util.List;
  * @param reversible whether a rollback would lose nothing, as far as this node knows
  */
 public record UpgradeStatus(
-        Phase phase,
+        @JsonSetter(nulls = Nulls.FAIL) Phase phase,
         int version,
         int target,
         long attempt,

@@ -1,5 +1,8 @@
 package io.omnisql.admin.backup;
 
+import com.fasterxml.jackson.annotation.JacksonInject;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -12,19 +15,19 @@ import org.jspecify.annotations.Nullable;
  * @param phase what a running job does, for people
  * @param totalBytes 0 if it is unknown
  * @param message the result or the cause of the failure; empty until the job has ended
- * @param json the whole answer, with the fields that this release does not know
+ * @param json the whole answer that had the job, with the fields that this release does not know
  */
 public record Job(
         String id,
         String kind,
         String state,
-        @Nullable String phase,
+        @JsonSetter(nulls = Nulls.SET) @Nullable String phase,
         @Nullable Instant startedAt,
         @Nullable Instant finishedAt,
         long doneBytes,
         long totalBytes,
         String message,
-        JsonNode json) {
+        @JacksonInject JsonNode json) {
 
     /** Whether the job has ended without an error. */
     public boolean hasSucceeded() {

@@ -1,5 +1,9 @@
 package io.omnisql.admin.backup;
 
+import com.fasterxml.jackson.annotation.JacksonInject;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.List;
@@ -14,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 public record Report(
         boolean enabled,
         String location,
-        @Nullable String archive,
-        Summary summary,
+        @JsonSetter(nulls = Nulls.SET) @Nullable String archive,
+        @JsonUnwrapped Summary summary,
         List<Period> periods,
         List<Backup> backups,
         List<RestorePoint> restorePoints,
         List<Job> jobs,
-        JsonNode json) {
+        @JacksonInject JsonNode json) {
 
     /** Every moment of a period can be restored. */
     public record Period(@Nullable Instant from, @Nullable Instant until) {}
@@ -28,7 +32,7 @@ public record Report(
     /** A complete base backup, and its last verification. */
     public record Backup(
             String id,
-            @Nullable String name,
+            @JsonSetter(nulls = Nulls.SET) @Nullable String name,
             @Nullable Instant finishedAt,
             long databaseBytes,
             long storedBytes,

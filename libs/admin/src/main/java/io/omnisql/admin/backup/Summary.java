@@ -1,7 +1,10 @@
 package io.omnisql.admin.backup;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,21 @@ public record Summary(
         @Nullable Instant lastVerifiedAt,
         @Nullable Instant archivedAt,
         Duration lag) {
+
+    /** The answer has the state of the WAL in an object of its own. */
+    record Wal(@Nullable Instant archivedAt, long lagSeconds) {}
+
+    @JsonCreator
+    static Summary of(
+            @JsonProperty("listed") boolean listed,
+            @JsonProperty("problem") @Nullable Problem problem,
+            @JsonProperty("lastBackupAt") @Nullable Instant lastBackupAt,
+            @JsonProperty("lastVerifiedAt") @Nullable Instant lastVerifiedAt,
+            @JsonProperty("wal") @Nullable Wal given) {
+        Wal wal = Objects.requireNonNullElse(given, new Wal(null, 0));
+        return new Summary(
+                listed, problem, lastBackupAt, lastVerifiedAt, wal.archivedAt, Duration.ofSeconds(wal.lagSeconds));
+    }
 
     /** A code for programs, such as {@code store_denied}, and a message for people. */
     public record Problem(String code, String message) {}

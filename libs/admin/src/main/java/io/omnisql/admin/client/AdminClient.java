@@ -107,9 +107,7 @@ public final class AdminClient {
 
     /** Makes the node end its client sessions and refuse new ones, or accept clients again. */
     public DrainState drain(boolean drain) {
-        JsonNode answer = post("drain", new DrainRequest(drain));
-        return new DrainState(
-                answer.path("draining").asBoolean(), answer.path("sessions").asLong());
+        return bind(post("drain", new DrainRequest(drain)), DrainState.class);
     }
 
     /** Asks a standby cluster to become one that takes writes. Returns when the request is stored. */
@@ -129,47 +127,47 @@ public final class AdminClient {
 
     /** The backups, the restorable periods and the jobs. The node also answers if backups are off. */
     public Report backups() {
-        return convert(get("backups"), BackupReader::report);
+        return bind(get("backups"), Report.class);
     }
 
     /** The state of backups. Its size does not depend on their number. */
     public Summary backupSummary() {
-        return convert(get("backups/summary"), BackupReader::summary);
+        return bind(get("backups/summary"), Summary.class);
     }
 
     /** Queues a base backup, unless one of this name waits, runs or is complete. Returns the job of either. */
     public Job startBackup(@Nullable String name) {
-        return convert(post("backups", name == null ? Map.of() : Map.of("name", name)), BackupReader::job);
+        return bind(post("backups", name == null ? Map.of() : Map.of("name", name)), Job.class);
     }
 
     /** Queues the verification of this base backup, or of the newest one if the id is null. */
     public Job verifyBackup(@Nullable String id) {
-        return convert(post("backups/verify", id == null ? Map.of() : Map.of("backupId", id)), BackupReader::job);
+        return bind(post("backups/verify", id == null ? Map.of() : Map.of("backupId", id)), Job.class);
     }
 
     /** The current state of a job. The node refuses with {@code unknown_job} if a change of the leader has ended it. */
     public Job backupJob(String id) {
-        return convert(get("backups/jobs/" + URLEncoder.encode(id, StandardCharsets.UTF_8)), BackupReader::job);
+        return bind(get("backups/jobs/" + URLEncoder.encode(id, StandardCharsets.UTF_8)), Job.class);
     }
 
     /** The state of the last major upgrade. The node also answers while the cluster is stopped for it. */
     public UpgradeStatus upgradeStatus() {
-        return convert(get("upgrade"), UpgradeReader::status);
+        return bind(get("upgrade"), UpgradeStatus.class);
     }
 
     /** Starts a major upgrade with its checks, and returns at once. Only the leader accepts it. */
     public UpgradeStatus upgrade(UpgradeRequest request) {
-        return convert(post("upgrade", request), UpgradeReader::status);
+        return bind(post("upgrade", request), UpgradeStatus.class);
     }
 
     /** Starts to undo a major upgrade. After a write the node refuses with {@code not_reversible}, unless it is forced. */
     public UpgradeStatus rollBackUpgrade(boolean force) {
-        return convert(post("upgrade/rollback", new RollbackRequest(force)), UpgradeReader::status);
+        return bind(post("upgrade/rollback", new RollbackRequest(force)), UpgradeStatus.class);
     }
 
     /** Lets the members delete the data from before a major upgrade. */
     public UpgradeStatus finishUpgrade() {
-        return convert(post("upgrade/finish", Map.of()), UpgradeReader::status);
+        return bind(post("upgrade/finish", Map.of()), UpgradeStatus.class);
     }
 
     /** Reads a path below {@code /admin/v1/}. */
@@ -218,6 +216,10 @@ public final class AdminClient {
             Thread.currentThread().interrupt();
             throw translation.apply(new AdminException.Unreachable(address, e));
         }
+    }
+
+    private <T> T bind(JsonNode answer, Class<T> type) {
+        return convert(answer, tree -> Json.bind(tree, type));
     }
 
     private <T> T convert(JsonNode answer, Function<JsonNode, T> reader) {

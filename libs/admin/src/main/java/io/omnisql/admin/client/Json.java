@@ -1,8 +1,14 @@
 package io.omnisql.admin.client;
 
+import static com.fasterxml.jackson.annotation.JsonSetter.Value.forValueNulls;
+
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.InjectableValues;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,12 +16,14 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes JSON. Reading does not load Jackson's data binding, which would delay the start of a command. */
+/** Reads and writes JSON. Parsing does not load Jackson's data binding, with which {@code omnisql status} needs a third more time. */
 public final class Json {
     private static final JsonFactory PARSERS = new JsonFactory();
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -24,6 +32,16 @@ public final class Json {
     private static final class Binding {
         static final ObjectMapper MAPPER = JsonMapper.builder()
                 .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+                .build();
+    }
+
+    /** Loaded by the first {@link #bind}. */
+    private static final class Records {
+        static final ObjectMapper MAPPER = JsonMapper.builder()
+                .addModule(new JavaTimeModule())
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .withConfigOverride(String.class, texts -> texts.setSetterInfo(forValueNulls(Nulls.AS_EMPTY)))
+                .withConfigOverride(List.class, lists -> lists.setSetterInfo(forValueNulls(Nulls.AS_EMPTY)))
                 .build();
     }
 
@@ -41,6 +59,23 @@ public final class Json {
             return parser.nextToken() == null ? Optional.of(value) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();
+        }
+    }
+
+    /**
+     * The record for an answer. Unknown fields are ignored, and a missing value is empty, 0, false or null. {@code JacksonInject} gives the
+     * whole answer. Throws {@link IllegalArgumentException} for a wrong value.
+     */
+    static <T> T bind(JsonNode answer, Class<T> type) {
+        if (!answer.isObject()) {
+            throw new IllegalArgumentException("it is no object");
+        }
+        try {
+            return Records.MAPPER
+                    .reader(new InjectableValues.Std().addValue(JsonNode.class, answer))
+                    .treeToValue(answer, type);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(e.getOriginalMessage(), e);
         }
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the membership from a node's answer. It ignores unknown fields; a missing number or flag is 0 or false. The methods throw
- * {@link IllegalArgumentException} for a wrong value, or if a text is missing.
+ * {@link IllegalArgumentException} for a wrong value, or if a text is missing. {@link Json#bind} would delay the start of most commands.
  */
 final class MembershipReader {
     private MembershipReader() {}

@@ -13,7 +13,9 @@ import io.omnisql.admin.Member;
 import io.omnisql.admin.MembershipView;
 import io.omnisql.admin.Readiness;
 import io.omnisql.admin.Refusal;
+import io.omnisql.admin.UpgradeStatus;
 import io.omnisql.admin.backup.Job;
+import io.omnisql.admin.backup.Report;
 import io.omnisql.admin.backup.Summary;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -190,12 +192,61 @@ class AdminClientTest {
     }
 
     @Test
+    void reportOfBackupsToleratesUnknownAndMissingFields() {
+        answer(200, """
+            {"enabled":true,"listed":true,"later":{"field":1},"wal":{"lagSeconds":3,"later":1},"periods":null,
+             "backups":[{"id":"a","verification":null},{"id":"b","name":"n","verification":{"ok":true,"message":"good"}}],
+             "jobs":[{"id":"j","startedAt":"1970-01-01T00:00:00Z"}]}""");
+
+        Report report = client.backups();
+
+        assertThat(report.json().has("later")).isTrue();
+        assertThat(report)
+                .isEqualTo(new Report(
+                        true,
+                        "",
+                        null,
+                        new Summary(true, null, null, null, null, Duration.ofSeconds(3)),
+                        List.of(),
+                        List.of(
+                                new Report.Backup("a", null, null, 0, 0, null),
+                                new Report.Backup("b", "n", null, 0, 0, new Report.Verification(true, null))),
+                        List.of(),
+                        List.of(new Job("j", "", "", null, Instant.EPOCH, null, 0, 0, "", report.json())),
+                        report.json()));
+    }
+
+    @Test
+    void answerOfANodeWithoutBackupsIsEmpty() {
+        answer(200, "{\"enabled\":false}");
+
+        assertThat(client.backups().summary()).isEqualTo(new Summary(false, null, null, null, null, Duration.ZERO));
+    }
+
+    @Test
+    void stateOfAnUpgradeToleratesUnknownAndMissingFields() {
+        answer(200, "{\"phase\":\"REFUSED\",\"version\":17,\"problems\":[\"no\"],\"later\":1}");
+
+        assertThat(client.upgradeStatus())
+                .isEqualTo(
+                        new UpgradeStatus(UpgradeStatus.Phase.REFUSED, 17, 0, 0, "", List.of("no"), List.of(), false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "{\"phase\":null}", "{\"phase\":\"LATER\"}", "null", "[]"})
+    void stateOfAnUpgradeNeedsAKnownPhase(String body) {
+        answer(200, body);
+
+        assertThatThrownBy(client::upgradeStatus).isInstanceOf(AdminException.Unreadable.class);
+    }
+
+    @Test
     void malformedTimeMakesAnAnswerUnreadable() {
         answer(200, "{\"lastBackupAt\":\"yesterday\"}");
 
         assertThatThrownBy(client::backupSummary)
                 .isInstanceOf(AdminException.Unreadable.class)
-                .hasMessageEndingWith("lastBackupAt is not a time");
+                .hasMessageContainingAll("Instant", "yesterday");
     }
 
     @Test
