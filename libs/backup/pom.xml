@@ -18,6 +18,7 @@
     <zstd.version>1.6.0-3</zstd.version>
     <jagged.version>1.0.0</jagged.version>
     <cron-utils.version>9.2.1</cron-utils.version>
+    <dev.failsafe.version>3.3.2</dev.failsafe.version>
   </properties>
 
   <dependencies>
@@ -89,6 +90,11 @@
       <groupId>com.cronutils</groupId>
       <artifactId>cron-utils</artifactId>
       <version>${cron-utils.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.failsafe</groupId>
+      <artifactId>failsafe</artifactId>
+      <version>${dev.failsafe.version}</version>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

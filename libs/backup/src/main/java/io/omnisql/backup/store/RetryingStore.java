@@ -2,6 +2,11 @@ package io.omnisql.backup.store;
 
 import static java.lang.System.Logger.Level.WARNING;
 
+import dev.failsafe.Failsafe;
+import dev.failsafe.FailsafeException;
+import dev.failsafe.RetryPolicy;
+import dev.failsafe.function.CheckedSupplier;
+import io.omnisql.backup.store.StoreException.Kind;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -9,9 +14,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -26,19 +29,17 @@ public final class RetryingStore implements ObjectStore {
     private static final int ATTEMPTS_PER_LOG_LINE = 16;
     private static final Duration REFUSAL_MAX = Duration.ofMinutes(2);
     private static final Duration FIRST_ANSWER_MAX = Duration.ofSeconds(15);
-    private static final long PAUSE_MILLIS_MIN = 100;
-    private static final long PAUSE_MILLIS_MAX = 5000;
+    private static final Duration PAUSE_MIN = Duration.ofMillis(100);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(4);
+
+    /** Pauses differ by this share, so that parallel requests do not return all at once. */
+    private static final double JITTER = 0.25;
 
     private final ObjectStore store;
     private final Duration retryMax;
     private final Duration refusalMax;
     private final Consumer<StoreException> onRetry;
     private volatile boolean hasAnswered;
-
-    @FunctionalInterface
-    private interface Request<T> {
-        T send() throws IOException;
-    }
 
     /**
      * Repeats each request for {@code retryMax}, but a refused one for two minutes. {@code onRetry} gets the failure before each pause,
@@ -62,32 +63,30 @@ public final class RetryingStore implements ObjectStore {
                 : store;
     }
 
-    private <T> T repeated(Request<T> request) throws IOException {
+    /** A token may expire during an outage, so the time for refusals begins anew after each failure to reach the store. */
+    private <T> T repeated(CheckedSupplier<T> request) throws IOException {
+        T answer = repeated(Set.of(Kind.UNREACHABLE), () -> repeated(Set.of(Kind.DENIED, Kind.FAILED), request));
+        hasAnswered = true;
+        return answer;
+    }
+
+    private <T> T repeated(Set<Kind> kinds, CheckedSupplier<T> request) throws IOException {
         long begun = System.nanoTime();
-        long reachableSince = begun; // A token may expire during an outage, so refusals have their own clock.
-        long pauseMillis = PAUSE_MILLIS_MIN;
-        for (int attempt = 1; ; attempt++) {
-            try {
-                T answer = request.send();
-                hasAnswered = true;
-                return answer;
-            } catch (StoreException e) {
-                long now = System.nanoTime();
-                boolean isUnreachable = e.kind() == StoreException.Kind.UNREACHABLE;
-                if (now - (isUnreachable ? begun : reachableSince)
-                        >= limitFor(e).toNanos()) {
-                    throw e;
-                }
-                reachableSince = isUnreachable ? now : reachableSince;
-                if (attempt % ATTEMPTS_PER_LOG_LINE == 1) {
-                    LOG.log(
-                            WARNING,
-                            "A request to the store is repeated: attempt=" + attempt + " cause=" + e.getMessage());
-                }
-                onRetry.accept(e);
-                pause(pauseMillis);
-                pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
-            }
+        RetryPolicy<T> policy = RetryPolicy.<T>builder()
+                .handleIf(thrown -> thrown instanceof StoreException failure
+                        && kinds.contains(failure.kind())
+                        && System.nanoTime() - begun < limitFor(failure).toNanos())
+                .withMaxAttempts(Integer.MAX_VALUE)
+                .withBackoff(PAUSE_MIN, PAUSE_MAX)
+                .withJitter(JITTER)
+                .onRetryScheduled(retry -> report(retry.getAttemptCount(), (StoreException) retry.getLastException()))
+                .build();
+        try {
+            return Failsafe.with(policy).get(request);
+        } catch (FailsafeException e) { // It wraps the request's exception, or the interrupt of a pause.
+            throw e.getCause() instanceof IOException failure
+                    ? failure
+                    : new InterruptedIOException("The request to the store was cancelled");
         }
     }
 
@@ -99,13 +98,13 @@ public final class RetryingStore implements ObjectStore {
         };
     }
 
-    /** The length is random, so that parallel requests do not return all at once. */
-    private static void pause(long millisMax) throws InterruptedIOException {
-        long millis = ThreadLocalRandom.current().nextLong(millisMax / 2, millisMax);
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
-        if (Thread.currentThread().isInterrupted()) {
-            throw new InterruptedIOException("The request to the store was cancelled");
+    private void report(int attempt, StoreException failure) {
+        if (attempt % ATTEMPTS_PER_LOG_LINE == 1) {
+            LOG.log(
+                    WARNING,
+                    "A request to the store is repeated: attempt=" + attempt + " cause=" + failure.getMessage());
         }
+        onRetry.accept(failure);
     }
 
     @Override
