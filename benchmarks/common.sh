@@ -46,7 +46,7 @@ machine() { echo "$(nproc) cores, $(awk '/MemTotal/ { print int($2 / 1048576) }'
 # slow_down_flushes MICROSECONDS: for all databases that start afterwards. They follow the number in $work/flush-micros.
 slow_down_flushes() {
   command -v cc >/dev/null || fail "slow flushes need a C23 compiler as cc, such as GCC 16"
-  cc -std=c23 -shared -fPIC -O2 -o "$work/slow-flush.so" "$root/benchmarks/slow-flush.c" -ldl
+  cc -std=c23 -shared -fPIC -O2 -o "$work/slow-flush.so" "$root/benchmarks/harness/slow-flush.c" -ldl
   echo "$1" >"$work/flush-micros"
   slowly=(env "LD_PRELOAD=$work/slow-flush.so" "FLUSH_MICROS_FILE=$work/flush-micros")
   # A node does not pass its environment on to its PostgreSQL, so it gets a script in place of that program.

@@ -21,7 +21,6 @@ const untilMultipleOf = (seconds: number) => () => seconds * 1000 - (Date.now() 
 
 export const QUICK: Pace = { cluster: pauseOf(2), header: pauseOf(5), activity: pauseOf(3) };
 
-/** benchmarks/console_pages.py has the same periods. */
 export const SLOW: Pace = { cluster: untilMultipleOf(10), header: untilMultipleOf(30), activity: untilMultipleOf(30) };
 
 /** Slow only while the cluster is healthy and busy: whoever watches a failure needs the news at once. */

@@ -1,0 +1,1 @@
+"""What all scenarios share: servers, loads, turns and the report."""

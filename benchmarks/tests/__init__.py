@@ -1,0 +1,1 @@
+"""Tests that need no cluster: python3 -m unittest discover -s benchmarks"""
