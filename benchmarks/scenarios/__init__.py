@@ -2,7 +2,7 @@
 
 from harness.scenario import Scenario
 
-from . import clients, commands, failover, rates, sharding, statements
+from . import clients, commands, copies, failover, rates, sharding, statements
 
-MODULES = rates, statements, commands, failover, clients, sharding
+MODULES = rates, statements, commands, failover, clients, copies, sharding
 SCENARIOS: dict[str, Scenario] = {name: scenario for module in MODULES for name, scenario in module.SCENARIOS.items()}

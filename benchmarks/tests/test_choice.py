@@ -29,16 +29,16 @@ class ChoiceTest(unittest.TestCase):
         self.assertEqual(pairs("reads status"), {"reads": [("follower", "pgbouncer")], "status": [("cluster", "none")]})
 
     def test_another_checkout_is_the_rival_of_all_that_take_one(self) -> None:
-        expected = {"reads": [("follower", "other-follower")], "start": [("node", "other-node")], "move": [("router", "none")]}
-        self.assertEqual(pairs("reads start move --other-checkout FOLDER"), expected)
+        expected = {"reads": [("follower", "other-follower")], "start": [("node", "other-node")], "snapshot": [("node", "pg_basebackup")]}
+        self.assertEqual(pairs("reads start snapshot --other-checkout FOLDER"), expected)
 
     def test_each_given_system_meets_each_given_rival(self) -> None:
         expected = {"upserts": [("leader", "single"), ("leader", "other-leader")], "failover": [("cluster", "other-cluster")]}
         self.assertEqual(pairs("upserts failover --rivals single,other-leader"), expected)
 
     def test_scenarios_run_in_the_order_of_the_list_and_share_their_servers(self) -> None:
-        groups = choice.by_lab(choice.choose(SCENARIOS, parse("move failover upserts cold router-keys")))
-        self.assertEqual([list(group) for group in groups], [["cold", "upserts", "failover"], ["router-keys", "move"]])
+        groups = choice.by_lab(choice.choose(SCENARIOS, parse("move backup failover snapshot upserts cold router-keys")))
+        self.assertEqual([list(group) for group in groups], [["cold", "upserts", "failover"], ["snapshot"], ["backup"], ["router-keys", "move"]])
 
     def test_a_given_size_replaces_the_default_of_the_scenario(self) -> None:
         options = choice.options_of(SCENARIOS["large"], parse("large --rows 500"))
@@ -46,7 +46,7 @@ class ChoiceTest(unittest.TestCase):
 
     def test_options_that_cannot_work_are_refused(self) -> None:
         for arguments, message in {
-            "move --rivals haproxy": "takes --systems or --rivals",
+            "backup --rivals haproxy": "takes --systems or --rivals",
             "upserts --rivals baseline --other-checkout FOLDER": "uses the second cluster",
             "upserts --rounds 3": "takes --rounds",
             "tpcb --rivals follower": "share their tables",
