@@ -181,8 +181,8 @@ class ImageNamesTest(SandboxTest):
         self.script("images/build.sh", *options, "postgres")
         return {call.split()[-1] for call in self.calls("docker tag")}
 
-    def test_by_default_an_image_has_a_local_name_and_its_former_one(self):
-        self.assertEqual({f"{prefix}/postgres:{tag}" for prefix in ("localhost/omnisql", "omnisql") for tag in ("dev", "17.6")}, self.names())
+    def test_by_default_an_image_has_only_a_local_name(self):
+        self.assertEqual({"localhost/omnisql/postgres:dev", "localhost/omnisql/postgres:17.6"}, self.names())
 
     def test_prefix_and_platform_reach_docker(self):
         names = self.names("--prefix", "registry.example/team", "--platform", "linux/arm64")
