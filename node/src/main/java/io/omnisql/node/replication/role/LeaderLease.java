@@ -20,13 +20,13 @@ import java.util.function.Supplier;
  */
 public final class LeaderLease {
     /** A later release must not raise this without a change of the protocol, because its successor may be of this release. */
-    public static final Duration DURATION = Duration.ofMillis(200);
+    public static final Duration DURATION = Duration.ofMillis(160);
 
     /** How often {@link #tick} should run. */
-    public static final Duration TICK = Duration.ofMillis(50);
+    public static final Duration TICK = Duration.ofMillis(40);
 
     /** The second tick after a request renews the lease, which leaves half of it for the round trip. */
-    private static final long RENEWAL_NANOS = Duration.ofMillis(75).toNanos();
+    private static final long RENEWAL_NANOS = Duration.ofMillis(60).toNanos();
 
     /** The lease is renewed for this long after the last request of a client, so that an idle cluster can rest. */
     private static final long KEPT_NANOS = Duration.ofSeconds(10).toNanos();

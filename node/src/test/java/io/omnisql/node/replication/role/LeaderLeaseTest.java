@@ -31,11 +31,11 @@ class LeaderLeaseTest {
         lease.keep();
         assertThat(lease.isHeld()).isFalse();
 
-        pass(150);
+        pass(LeaderLease.DURATION.toMillis() - 1);
         answer(true);
         assertThat(lease.isHeld()).isTrue();
 
-        pass(50);
+        pass(1);
         assertThat(lease.isHeld()).isFalse();
     }
 
