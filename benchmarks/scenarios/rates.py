@@ -20,6 +20,10 @@ TRANSACTIONS = Script(f"BEGIN;\n{KEY}{UPSERT}COMMIT;\n", UPSERTS.setup, holds_lo
 # The same rows at every scale, so that they fit into shared_buffers.
 READS = Script(KEY + "SELECT abalance FROM pgbench_accounts WHERE aid = :k;\n")
 TPCB = Script(holds_locks=True)
+DYNAMIC = """CREATE TABLE {0} AS SELECT k, 0 AS v FROM generate_series(1, 100000) AS k; CREATE INDEX ON {0} (k);
+    CREATE FUNCTION {0}_value(k int, OUT v int) STABLE LANGUAGE plpgsql AS $$BEGIN EXECUTE 'SELECT v FROM {0} WHERE k = $1' INTO v USING k; END$$"""
+DYNAMIC_READS = Script(KEY + "SELECT read_value(:k);\n", DYNAMIC.format("read"))
+DYNAMIC_WRITES = Script(KEY + "UPDATE written SET v = written_value(:k) + 1 WHERE k = :k;\n", DYNAMIC.format("written"))
 
 
 @dataclass(frozen=True)
@@ -118,6 +122,8 @@ SCENARIOS = {
     "tpcb": Rate(TPCB).scenario(STANDARD),
     "tpcb-slow": Rate(TPCB).scenario(STANDARD, is_slow=True),
     "reads": Rate(READS, reads_locally=True).scenario("reads by key at level local", "follower", "pgbouncer"),
+    "dynamic-reads": Rate(DYNAMIC_READS, connections=16).scenario("reads by key through dynamic SQL"),
+    "dynamic-writes": Rate(DYNAMIC_WRITES, connections=16).scenario("updates that run dynamic SQL"),
     "read-levels": Rate(READS, reads_locally=True).scenario("reads by key at each level", "follower,read-leader,read-linearizable", "pgbouncer"),
     "logins": Rate(READS, connections=4, reconnects=True).scenario("a new connection for each read", rival="pgbouncer"),
     "tpcb-extended": EXTENDED(TPCB).scenario(f"{STANDARD}, extended protocol", rival="pooler"),
