@@ -63,6 +63,34 @@ class KubernetesStageTest(ScriptTest):
         self.assertIn("tests on trial", self.output)
 
 
+class LintStageTest(ScriptTest):
+    def setUp(self):
+        super().setUp()
+        for program in ("cargo", "python3"):
+            self.program(f"bin/{program}", "")
+        run = self.root / ".ci/run"
+        stand_ins = "for name in install_postgresql from_conda; do eval \"$name() { :; }\"; done\n"
+        run.write_text(run.read_text().replace("\ninstall_packages\n", f"\n{stand_ins}"))
+        self.call("git", "init")
+
+    def test_findings_fail_the_run(self):
+        self.program("run-tests.sh", '[ "$1" != lint ] || { echo a finding && exit 1; }')
+
+        for stages in (["lint"], ["programs", "lint"]):
+            with self.subTest(stages):
+                self.assertEqual(self.call(".ci/run", *stages), 1)
+                self.assertIn("a finding", self.output)
+                self.assertIn("FAILED: .ci/run lint", self.output)
+
+    def test_the_linters_read_a_copy_with_the_uncommitted_files(self):
+        (self.root / "draft").write_text("not committed")
+        self.program("run-tests.sh", 'cd "$(dirname "$0")" && cat draft && rm draft')
+
+        self.assertEqual(self.call(".ci/run", "lint"), 0, self.output)
+        self.assertIn("not committed", self.output)
+        self.assertTrue((self.root / "draft").exists())
+
+
 class MavenVersionTest(ScriptTest):
     def test_an_older_maven_is_refused_before_it_builds(self):
         (self.root / "pom.xml").touch()
