@@ -94,6 +94,7 @@ def parser_for(scenarios: Mapping[str, Scenario], description: str | None = None
     add("--megabytes", type=number(1, 1_000_000), metavar="N", help="of data")
     add("--rows", type=number(100, 1_000_000_000), metavar="N", help="of a table")
     add("--clients", type=number(1, 100_000), metavar="N", help="connected at once")
+    add("--nice", type=number(0, 19), metavar="N", help="of each node's Java process; 10 is a tenth of a busy process's weight")
 
     add = parser.add_argument_group("places").add_argument
     add("--port-offset", type=number(0, 40_000), default=8900, metavar="N", help="added to the ports of a local cluster (default: %(default)s)")

@@ -10,6 +10,7 @@ from harness.failure import Failure
 from harness.figures import PER_SECOND, SECONDS, Row, Sample
 from harness.load import Transaction
 from harness.turns import Turn, in_turns, sample_of
+from scenarios.continuity import Event, attribute
 
 RATES = Row.of("a < b", "1 connection", PER_SECOND, [("leader", Sample([900, 1100], [1, 2])), ("baseline", Sample([500, 500], [3, 4]))])
 TIME = Row.of("start", "elapsed", SECONDS, [("node", Sample.of([2.5], SECONDS))])
@@ -52,6 +53,24 @@ class TurnsTest(unittest.TestCase):
     def test_turns_without_a_transaction_are_a_failure(self) -> None:
         with self.assertRaisesRegex(Failure, "--turn-millis"):
             sample_of([], [Turn(10, 11, 13, 2)])
+
+
+class ContinuityTest(unittest.TestCase):
+    def test_a_transaction_counts_for_the_event_in_which_it_ends(self) -> None:
+        events = [Event("handover", 0), Event("killed leader", 10)]
+        attribute(events, {"pgx": [Transaction(9, 1), Transaction(11, 3, "40001")]})
+        self.assertEqual([(event.longest_seconds, event.errors.total()) for event in events], [(1, 0), (3, 1)])
+
+    def test_only_a_library_may_get_40001_and_only_at_an_unplanned_change(self) -> None:
+        for kind, client, outcome, count in (
+            ("killed leader", "pgx", "40001", 0),
+            ("killed leader", "pgx", "lost", 1),
+            ("killed leader", "pgbench", "40001", 1),
+            ("handover", "pgx", "40001", 1),
+        ):
+            event = Event(kind, 0)
+            attribute([event], {client: [Transaction(1, 1, outcome)]})
+            self.assertEqual(len(event.forbidden_errors()), count, (kind, client, outcome))
 
 
 class ReportTest(unittest.TestCase):

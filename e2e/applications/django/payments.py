@@ -1,4 +1,4 @@
-"""A load for benchmarks/continuity.sh, which describes it. Usage: payments.py STOP_FILE"""
+"""A load for benchmarks/scenarios/continuity.py, which describes it. Usage: payments.py STOP_FILE"""
 
 import os
 import sys

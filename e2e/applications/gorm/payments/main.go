@@ -1,4 +1,4 @@
-// A load with pgx alone for benchmarks/continuity.sh, which describes it. Its argument is the stop file.
+// A load with pgx alone for benchmarks/scenarios/continuity.py, which describes it. Its argument is the stop file.
 package main
 
 import (

@@ -17,7 +17,7 @@ import org.hibernate.SessionFactory;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.cfg.Configuration;
 
-/** A load for benchmarks/continuity.sh, which describes it. Its argument is the stop file. */
+/** A load for benchmarks/scenarios/continuity.py, which describes it. Its argument is the stop file. */
 final class Payments {
     private static final Duration PAUSE = Duration.ofMillis(20);
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Simulates a wide-area network between network namespaces: delays every packet by half of the round trip.
 
 Usage: wan.py REGIONS.csv NAMESPACE-PREFIX REGION...    (root; region I is namespace PREFIX-I, address 10.98.0.I)
@@ -9,7 +8,6 @@ it. Prints "ready" when the network is up.
 """
 
 import csv
-import ctypes
 import fcntl
 import heapq
 import itertools
@@ -19,23 +17,18 @@ import struct
 import subprocess
 import sys
 import time
+from collections.abc import Mapping, Sequence
 
 TUNSETIFF = 0x400454CA
 IFF_TUN_NO_PI = 0x1001
-CLONE_NEWNET = 0x40000000
 # Maximum number of packets in transit. Further packets are dropped, as in a real network.
 PACKETS_MAX = 100_000
 
 
-def enter(namespace):
-    with open(namespace) as file:
-        if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), CLONE_NEWNET) != 0:
-            raise OSError(ctypes.get_errno(), f"setns {namespace}")
-
-
-def open_device(name, address):
+def open_device(name: str, address: str) -> int:
     """Creates a TUN device in the namespace. The returned file stays valid after this process has left the namespace."""
-    enter(f"/run/netns/{name}")
+    with open(f"/run/netns/{name}") as namespace:
+        os.setns(namespace, os.CLONE_NEWNET)
     device = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
     fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", b"wan", IFF_TUN_NO_PI))
     for command in (
@@ -47,7 +40,7 @@ def open_device(name, address):
     return device
 
 
-def delays(file, regions):
+def delays(file: str, regions: Sequence[str]) -> dict[tuple[int, int], float]:
     """Returns the one-way delay in seconds for each pair of regions, which are given by their positions in the list."""
     known = {}
     with open(file, newline="") as text:
@@ -58,11 +51,13 @@ def delays(file, regions):
     return {(a, b): known[regions[a], regions[b]] for a, b in pairs}
 
 
-def carry(devices, delay):
+def carry(devices: Sequence[int], delay: Mapping[tuple[int, int], float]) -> None:
+    """Forwards packets until the process is ended."""
     selector = selectors.DefaultSelector()
     for place, device in enumerate(devices):
         selector.register(device, selectors.EVENT_READ, place)
-    under_way, order = [], itertools.count()
+    under_way: list[tuple[float, int, int, bytes]] = []
+    order = itertools.count()
     while True:
         wait = max(0.0, under_way[0][0] - time.monotonic()) if under_way else None
         for key, _ in selector.select(wait):
@@ -81,23 +76,21 @@ def carry(devices, delay):
                 pass  # The receiver's queue is full: lost.
 
 
-def read(device):
+def read(device: int) -> bytes | None:
+    """The next packet, if one waits."""
     try:
         return os.read(device, 65536)
     except BlockingIOError:
         return None
 
 
-def main():
+def main() -> None:
     file, prefix, *regions = sys.argv[1:]
     delay = delays(file, regions)
-    home = os.open("/proc/self/ns/net", os.O_RDONLY)
-    devices = []
-    for number in range(1, len(regions) + 1):
-        devices.append(open_device(f"{prefix}-{number}", f"10.98.0.{number}"))
-    ctypes.CDLL(None).setns(home, CLONE_NEWNET)
+    devices = [open_device(f"{prefix}-{number}", f"10.98.0.{number}") for number in range(1, len(regions) + 1)]
     print("ready", flush=True)
     carry(devices, delay)
 
 
-main()
+if __name__ == "__main__":
+    main()
