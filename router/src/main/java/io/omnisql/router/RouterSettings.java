@@ -75,8 +75,8 @@ record RouterSettings(
             RouterSettings settings = of(values, groups(values, written.keySet()));
             values.refuseUnknown(written.keySet());
             return settings;
-        } catch (SettingException e) {
-            throw e.locatedIn(file);
+        } catch (IllegalArgumentException e) {
+            throw SettingException.located(e, file);
         }
     }
 

@@ -48,7 +48,15 @@ class RouterSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sql.prot=7", "insecure=true # a trusted network"})
+    @ValueSource(
+            strings = {
+                "sql.prot=7",
+                "sql.port=abc",
+                "tls.required=ture",
+                "secret-file=/missing",
+                "sql.hba-file=/missing",
+                "insecure=true # a trusted network"
+            })
     void namesTheLineOfAMistake(String line) throws IOException {
         Path file = file(line, StandardCharsets.UTF_8);
         assertThatThrownBy(() -> RouterSettings.read(file)).hasMessageEndingWith("(" + file + ":6)");

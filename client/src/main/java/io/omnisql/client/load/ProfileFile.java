@@ -46,7 +46,7 @@ public final class ProfileFile {
      * Reads the file.
      *
      * @param environment environment variables that override keys, as from {@link System#getenv()}
-     * @throws SettingException if the file or a value is missing or wrong
+     * @throws SettingException if the file or a value is missing or wrong, or if a key has two values
      */
     public static LoadProfile read(Path file, Map<String, String> environment) {
         SettingsFile properties;
@@ -59,13 +59,28 @@ public final class ProfileFile {
         }
         String fileName = file.getFileName().toString().replaceFirst("\\.properties$", "");
         var reader = new ProfileFile(fileName, new ProfileSource(properties.values(), environment));
-        LoadProfile profile = reader.profile();
-        try {
-            reader.values.refuseUnknown(reader.source.keys());
-        } catch (SettingException unknown) {
-            throw unknown.locatedIn(properties);
+        LoadProfile profile = reader.checkedProfile(properties);
+        for (SettingsFile.Line line : properties.lines()) {
+            Optional<String> contradiction = properties.contradiction(line);
+            if (contradiction.isPresent()) {
+                throw new SettingException(properties.place(line) + " (" + line.key() + ")", contradiction.get());
+            }
         }
         return profile;
+    }
+
+    /** An error names the line of its key, unless the value comes from the environment. */
+    private LoadProfile checkedProfile(SettingsFile file) {
+        try {
+            LoadProfile profile = profile();
+            values.refuseUnknown(source.keys());
+            return profile;
+        } catch (SettingException error) {
+            List<SettingsFile.Line> inEffect = file.lines().stream()
+                    .filter(line -> !source.isOverridden(line.key()))
+                    .toList();
+            throw SettingException.located(error, new SettingsFile(file.name(), inEffect));
+        }
     }
 
     private LoadProfile profile() {

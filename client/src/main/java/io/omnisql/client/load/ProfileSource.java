@@ -16,9 +16,16 @@ record ProfileSource(Map<String, String> file, Map<String, String> environment) 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Za-z_][A-Za-z0-9_]*)(?::-([^}]*))?}");
 
     Optional<String> find(String key) {
-        String variable = SettingsFile.variableName("omnisql.client." + key);
-        return SettingsFile.value(environment.getOrDefault(variable, file.get(key)))
+        return SettingsFile.value(environment.getOrDefault(variable(key), file.get(key)))
                 .map(value -> filled(key, value));
+    }
+
+    boolean isOverridden(String key) {
+        return environment.containsKey(variable(key));
+    }
+
+    private static String variable(String key) {
+        return SettingsFile.variableName("omnisql.client." + key);
     }
 
     /** The keys that have a value in the file. */

@@ -78,8 +78,8 @@ class ProfileFileTest {
     @ValueSource(strings = {"", "\uFEFF"})
     void byteOrderMarkAndCrlfChangeNeitherProfileNorPassword(String mark) throws Exception {
         Path password = Files.writeString(folder.resolve("Jo's password, 100%"), mark + "pä ss \r\n");
-        String text = "location = Zürich\n" + SMALLEST + "targets = postgresql://a/d, \\\n  postgresql://b/d\n"
-                + "password.file = " + password + "\n";
+        String text = "location = Zürich\n" + SMALLEST.replaceFirst("targets.*\n", "")
+                + "targets = postgresql://a/d, \\\n  postgresql://b/d\n" + "password.file = " + password + "\n";
         Path file = Files.writeString(folder.resolve("saved.properties"), mark + text.replace("\n", " \r\n"));
 
         LoadProfile profile = ProfileFile.read(file, Map.of());
@@ -162,7 +162,23 @@ class ProfileFileTest {
 
         assertThatThrownBy(() -> read(text, Map.of()))
                 .isInstanceOf(SettingException.class)
-                .hasMessageStartingWith(key + ": ");
+                .hasMessageStartingWith(key + ": ")
+                .hasMessageEndingWith("small.properties:5)");
+    }
+
+    @Test
+    void wrongValueOfAVariableIsNotBlamedOnTheFile() {
+        assertThatThrownBy(() -> read(SMALLEST + "keys = 5\n", Map.of("OMNISQL_CLIENT_KEYS", "many")))
+                .hasMessage("keys: 'many' is not a whole number");
+    }
+
+    @Test
+    void refusesAKeyWithTwoValues() throws Exception {
+        assertThat(read(SMALLEST + "keys = 5\nkeys=5\n", Map.of()).keys()).isEqualTo(5);
+
+        assertThatThrownBy(() -> read(SMALLEST + "keys = 5\nkeys = 6\n", Map.of()))
+                .isInstanceOf(SettingException.class)
+                .hasMessageContaining("small.properties:5 (keys): line 6 gives the same key another value");
     }
 
     @Test

@@ -6,22 +6,22 @@ import io.omnisql.base.file.SettingsFile;
 public final class SettingException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
-    private final String where;
-    private final String problem;
-
     /** @param where the key or the file with the problem */
     public SettingException(String where, String problem) {
-        super(where + ": " + problem);
-        this.where = where;
-        this.problem = problem;
+        this(where + ": " + problem);
     }
 
-    /** This error with the place of its key, if the file has that key. */
-    public SettingException locatedIn(SettingsFile file) {
-        return file.lines().reversed().stream()
-                .filter(line -> line.key().equals(where))
-                .map(line -> new SettingException(where, problem + " (" + file.place(line) + ")"))
+    private SettingException(String message) {
+        super(message);
+    }
+
+    /** The error with the place of the key with which its message begins, if the file has that key. */
+    public static SettingException located(IllegalArgumentException error, SettingsFile file) {
+        String message = String.valueOf(error.getMessage());
+        return new SettingException(file.lines().reversed().stream()
+                .filter(line -> message.startsWith(line.key() + ": "))
+                .map(line -> message + " (" + file.place(line) + ")")
                 .findFirst()
-                .orElse(this);
+                .orElse(message));
     }
 }
