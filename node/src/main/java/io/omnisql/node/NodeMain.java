@@ -10,6 +10,7 @@ import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.node.runtime.settings.EffectiveConfig;
 import io.omnisql.node.runtime.settings.Exposure;
+import io.omnisql.node.runtime.settings.SettingsFiles;
 import io.omnisql.node.runtime.settings.SettingsReview;
 import io.omnisql.node.upgrade.Installation;
 import io.omnisql.node.upgrade.UpgradeFile;
@@ -19,6 +20,7 @@ import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.annotations.QuarkusMain;
+import io.quarkus.runtime.configuration.ConfigUtils;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.runtime.util.ExceptionUtil;
 import io.smallrye.config.ConfigValidationException;
@@ -86,31 +88,36 @@ public final class NodeMain implements QuarkusApplication {
     /** Quarkus checks the settings before {@link #run}, and prints the error. This makes it exit with {@link NodeLifecycle#REFUSED} then. */
     private static void refuseWrongSettings() {
         BiConsumer<Integer, Throwable> usual = ApplicationLifecycleManager.getDefaultExitCodeHandler();
-        ApplicationLifecycleManager.setDefaultExitCodeHandler(
-                (code, cause) -> usual.accept(isWrongSetting(cause) ? NodeLifecycle.REFUSED : code, cause));
-    }
-
-    private static boolean isWrongSetting(@Nullable Throwable cause) {
-        Throwable root = cause == null ? null : ExceptionUtil.getRootCause(cause);
-        return root instanceof ConfigValidationException || root instanceof ConfigurationException;
+        ApplicationLifecycleManager.setDefaultExitCodeHandler((code, cause) -> {
+            Throwable root = cause == null ? null : ExceptionUtil.getRootCause(cause);
+            if (root instanceof ConfigValidationException) {
+                // Quarkus keeps no settings that it has refused.
+                SettingsFiles.places(ConfigUtils.configBuilder().build(), root.getMessage())
+                        .forEach(System.err::println);
+            }
+            boolean isWrongSetting =
+                    root instanceof ConfigValidationException || root instanceof ConfigurationException;
+            usual.accept(isWrongSetting ? NodeLifecycle.REFUSED : code, cause);
+        });
     }
 
     @Override
     public int run(String... arguments) throws Exception {
+        SmallRyeConfig config = ConfigProvider.getConfig().unwrap(SmallRyeConfig.class);
         LOG.infof(
                 "Settings (print-config also shows those of the HTTP servers):%n%s",
-                EffectiveConfig.print(ConfigProvider.getConfig().unwrap(SmallRyeConfig.class))
-                        .replaceAll("(?m)^quarkus\\..*\n", ""));
+                EffectiveConfig.print(config).replaceAll("(?m)^quarkus\\..*\n", ""));
         try {
             if (arguments.length > 0 && arguments[0].equals(QuorumLossRecovery.COMMAND)) {
                 return recover(arguments.length > 1 ? arguments[1] : null);
             }
-            Exposure.check(parts.config(), ConfigProvider.getConfig());
+            Exposure.check(parts.config(), config);
             start(List.of(arguments).contains("gateway"));
             // The shutdown event stops it. This thread continues at the first signal, while clients are served.
             Quarkus.waitForExit();
         } catch (IllegalArgumentException refused) {
             LOG.fatalf("Wrong settings: %s", refused.getMessage());
+            SettingsFiles.places(config, refused.getMessage()).forEach(LOG::fatal);
             return NodeLifecycle.REFUSED;
         }
         return 0;

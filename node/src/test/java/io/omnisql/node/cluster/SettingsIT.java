@@ -39,19 +39,34 @@ class SettingsIT {
     @ParameterizedTest
     @CsvSource({
         "omnisql.sql.prot, 1",
+        "quarkus.http.ssl-prot, 1",
+        "quarkus.http.ssl-port, abc",
+        "omnisql.sql.port, abc",
+        "omnisql.insecure, ture",
         "omnisql.timing.tick, soon",
         "omnisql.cluster.accept-quorum, 7",
         "omnisql.snapshot.rate-kib, 1",
         "omnisql.log.retained-bytes, 1",
-        "omnisql.postgres.parameters.fsync, off",
-        "omnisql.sql.tls-required, true",
-        "omnisql.peer.tls-configuration-name, none"
+        "omnisql.postgres.parameters.fsync, off"
     })
     void invalidValueIsReportedBeforeFilesAreWritten(String key, String value) throws IOException {
         Program.Result result = run(key + "=" + value);
 
         assertThat(result.exitCode()).as(result.output()).isEqualTo(WRONG_SETTINGS);
-        assertThat(result.output()).contains(key).doesNotContain("\tat ");
+        assertThat(result.output()).contains(key, "node.properties:1").doesNotContain("\tat ");
+        assertThat(folder.resolve("data")).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "omnisql.sql.tls-required=true, omnisql.sql.tls-configuration-name",
+        "omnisql.peer.tls-configuration-name=none, quarkus.tls.none"
+    })
+    void settingThatAnotherNeedsIsReportedBeforeFilesAreWritten(String line, String missing) throws IOException {
+        Program.Result result = run(line);
+
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(WRONG_SETTINGS);
+        assertThat(result.output()).contains(missing + ": ").doesNotContain("\tat ");
         assertThat(folder.resolve("data")).isEmptyDirectory();
     }
 

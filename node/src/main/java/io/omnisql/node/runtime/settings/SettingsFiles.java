@@ -13,6 +13,7 @@ import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptorContext;
 import io.smallrye.config.ConfigValue;
 import io.smallrye.config.MapBackedConfigValueConfigSource;
+import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.common.utils.StringUtil;
 import java.io.File;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -51,8 +53,10 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
                     + "[\\w.\"]++[ \\t]*+[=:]?\\h*+)" + ParameterValue.QUOTED + "$",
             Pattern.MULTILINE | Pattern.UNIX_LINES);
 
-    /** SmallRye Config refuses the unknown keys that begin with {@code omnisql.}, and Quarkus logs its own. */
+    /** SmallRye Config refuses the unknown keys that begin with {@code omnisql.}, and {@link QuarkusKeys} knows those of Quarkus. */
     private static final Pattern READ_KEY = Pattern.compile("(omnisql|quarkus|smallrye|mp)\\..+|config_ordinal");
+
+    private static final Pattern NAMED_KEY = Pattern.compile("\\b(omnisql|quarkus)\\.[^\\s:,=]*[\\w\\]]");
 
     private static final Pattern SWITCH_WITH_COMMENT = Pattern.compile("(?i)(true|false)\\h*#.*");
 
@@ -108,6 +112,10 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
                     throw new IllegalArgumentException(file.place(line) + ": the key does not begin with omnisql. or"
                             + " quarkus. in lower case. Correct it, or begin the line with #");
                 }
+                if (key.startsWith("quarkus.") && !QuarkusKeys.isRead(key)) {
+                    throw new IllegalArgumentException(file.place(line) + ": " + key + ": Quarkus has no such key, or"
+                            + " its value is fixed when the node is built. Correct it, or begin the line with #");
+                }
                 if (!key.startsWith(ParameterCatalog.KEY_PREFIX)
                         && SWITCH_WITH_COMMENT.matcher(line.value()).matches()) {
                     throw new IllegalArgumentException(file.place(line) + ": " + key
@@ -117,7 +125,22 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
         }
     }
 
-    private static boolean isInExpression(String key, List<SettingsFile> files) {
+    /** Where the files set the keys that this error names, such as {@code node.properties:4 sets omnisql.sql.port}. */
+    public static List<String> places(SmallRyeConfig config, @Nullable String error) {
+        return NAMED_KEY
+                .matcher(String.valueOf(error))
+                .results()
+                .map(MatchResult::group)
+                .distinct()
+                .map(config::getConfigValue)
+                .flatMap(value -> config.getConfigSource(value.getSourceName()).stream()
+                        .flatMap(source -> of(List.of(source)))
+                        .map(file -> file.name() + ":" + value.getLineNumber() + " sets " + value.getName()))
+                .toList();
+    }
+
+    /** Whether a value in these files has an expression with this key or variable. */
+    static boolean isInExpression(String key, List<SettingsFile> files) {
         return files.stream()
                 .flatMap(file -> file.values().values().stream())
                 .anyMatch(value -> value.contains("${" + key + "}") || value.contains("${" + key + ":"));

@@ -103,7 +103,8 @@ public final class SettingsWatch {
             isRefused = false;
         } catch (ConfigValidationException | IllegalArgumentException refused) {
             isRefused = true;
-            return Stream.of(refusal("The changed settings are invalid", String.valueOf(refused.getMessage())));
+            String cause = refused.getMessage() + " places=" + SettingsFiles.places(current, refused.getMessage());
+            return Stream.of(refusal("The changed settings are invalid", cause));
         }
         List<String> pending = changed.stream().filter(this::needsRestart).toList();
         return pending.isEmpty()

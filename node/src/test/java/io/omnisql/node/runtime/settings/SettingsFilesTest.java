@@ -3,7 +3,9 @@ package io.omnisql.node.runtime.settings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.omnisql.base.health.Warning;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.runtime.configuration.DurationConverter;
 import io.smallrye.config.ConfigValidationException;
@@ -44,15 +46,17 @@ class SettingsFilesTest {
 
     private SmallRyeConfig load(String locations) {
         environment.put("SMALLRYE_CONFIG_LOCATIONS", locations);
+        return unmapped().withMapping(NodeConfig.class).build();
+    }
+
+    private SmallRyeConfigBuilder unmapped() {
         return new SmallRyeConfigBuilder()
                 .addDefaultInterceptors()
                 .addDiscoveredInterceptors()
                 .addDiscoveredSources()
                 .addDiscoveredConverters()
                 .withConverter(Duration.class, 200, new DurationConverter())
-                .withSources(new EnvConfigSource(Map.copyOf(environment), 400))
-                .withMapping(NodeConfig.class)
-                .build();
+                .withSources(new EnvConfigSource(Map.copyOf(environment), 400));
     }
 
     private SmallRyeConfig load(String text, Charset encoding) throws IOException {
@@ -91,6 +95,11 @@ class SettingsFilesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             omnisql.sql.prot=hidden                | does not map
+            quarkus.http.ssl-prot=hidden           | Quarkus has no such key
+            quarkus.htp.ssl-port=hidden            | Quarkus has no such key
+            quarkus.tls.a.key-store.p12.pw=hidden  | Quarkus has no such key
+            %prod.quarkus.log.levl=hidden          | Quarkus has no such key
+            quarkus.http.ssl.client-auth=hidden    | fixed when the node is built
             omnisq.backup.location=/hidden         | does not begin with omnisql.
             Omnisql.sql.timeout=1s                 | does not begin with omnisql.
             OMNISQL_SQL_TIMEOUT=1s                 | does not begin with omnisql.
@@ -109,6 +118,30 @@ class SettingsFilesTest {
                 .hasMessageNotContaining("hidden");
     }
 
+    /** Those of the manual, the command line and the operator. */
+    @Test
+    void keysOfQuarkusAreAccepted() throws IOException {
+        assertClean(load(CLEAN + """
+                quarkus.http.tls-configuration-name=sql
+                quarkus.http.insecure-requests=disabled
+                quarkus.http.ssl-port=8443
+                quarkus.management.tls-configuration-name=sql
+                quarkus.tls.sql.key-store.pem.0.cert=tls.crt
+                quarkus.tls.sql.key-store.pem.0.key=tls.key
+                quarkus.tls.sql.trust-store.pem.certs=a.crt,b.crt
+                quarkus.tls."a.b".trust-store.pem.certs[0]=a.crt
+                quarkus.tls.trust-store.pem.certs=a.crt
+                quarkus.tls.sql.protocols=TLSv1.3,TLSv1.2
+                quarkus.tls.sql.reload-period=1m
+                quarkus.log.file.enabled=true
+                quarkus.log.file.path=node.log
+                quarkus.log.console.json.enabled=true
+                quarkus.log.category."io.omnisql".level=DEBUG
+                %prod.quarkus.log.level=WARN
+                quarkus.vertx.event-loops-pool-size=4
+                """, UTF_8));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"ture", "yes # why", "\"true\""})
     void switchThatIsNeitherTrueNorFalseIsRefused(String value) {
@@ -119,6 +152,25 @@ class SettingsFilesTest {
         assertThatThrownBy(() -> with("")).hasMessageContainingAll("omnisql.logging.json", "a switch is true or false");
     }
 
+    @ParameterizedTest
+    @CsvSource({"omnisql.insecure, ture", "omnisql.admin.port, abc", "%prod.omnisql.timing.tick, soon"})
+    void wrongValueIsFoundInItsFile(String key, String value) throws IOException {
+        environment.put("SMALLRYE_CONFIG_PROFILE", "prod");
+        Throwable refused = catchThrowable(() -> with(key + "=" + value));
+
+        assertThat(SettingsFiles.places(unmapped().build(), refused.getMessage()))
+                .containsExactly("node.properties:9 sets " + SettingsFiles.withoutProfile(key));
+    }
+
+    @Test
+    void onlyValuesInEffectHaveAPlace() throws IOException {
+        environment.put("OMNISQL_SQL_PORT", "4");
+
+        assertThat(SettingsFiles.places(
+                        load(CLEAN, UTF_8), "omnisql.sql.port, omnisql.node.id: see omnisql.peer.port."))
+                .containsExactly("node.properties:6 sets omnisql.peer.port");
+    }
+
     @Test
     void variablesOfKubernetesAndOfOtherProgramsDoNotStopTheStart() throws IOException {
         environment.putAll(Map.of(
@@ -127,6 +179,9 @@ class SettingsFilesTest {
                 "OMNISQL_SERVICE_HOST", "10.0.0.1",
                 "OMNISQL_RW_PORT", "tcp://10.0.0.1:5432",
                 "OMNISQL_RW_PORT_5432_TCP_PROTO", "tcp",
+                "OMNISQL_CLUSTER_MEMBERS_1", "a:1",
+                "OMNISQL_BOOTSTRAP_SQL", "SELECT 1",
+                "OMNISQL_POSTGRES_PARAMETERS_WORK_MEM", "8MB",
                 "OMNISQL_JAVA_OPTS", "-Xmx1g",
                 "OMNISQL_DATA", "data"));
 
@@ -134,6 +189,26 @@ class SettingsFilesTest {
 
         assertThat(config.getConfigMapping(NodeConfig.class).insecure()).isTrue();
         assertThat(SettingsReview.of(config)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"OMNISQL_SQL_TLS_REQUIERD", "OMNISQL_BAKUP_LOCATION", "OMNISQL_SQL_PORTS", "OMNISQL_ADMN_PORT"})
+    void unknownVariableGivesAWarning(String name) throws IOException {
+        environment.put(name, "hidden");
+
+        assertThat(SettingsReview.of(load(CLEAN, UTF_8)))
+                .containsExactly(new Warning(
+                        SettingsReview.IGNORED,
+                        "The environment variable " + name + " is no setting of a node. Correct or remove it"));
+    }
+
+    @Test
+    void variableInAnExpressionGivesNoWarning() throws IOException {
+        environment.put("OMNISQL_ZONE", "a");
+
+        assertThat(SettingsReview.of(load(CLEAN + "omnisql.cluster.id=${OMNISQL_ZONE}", UTF_8)))
+                .isEmpty();
     }
 
     @ParameterizedTest
