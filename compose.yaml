@@ -119,14 +119,14 @@ services:
     build: {<<: *build, dockerfile: images/operator/Dockerfile}
 
   prometheus:
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.17.1
     restart: unless-stopped
     command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.path=/prometheus, --storage.tsdb.retention.time=7d]
     ports: ["127.0.0.1:19090:9090"]
     volumes: ["./compose/prometheus:/etc/prometheus:ro", "prometheus:/prometheus"]
 
   grafana:
-    image: grafana/grafana:12.1.0
+    image: grafana/grafana:13.3.2
     restart: unless-stopped
     environment:
       # On the loopback address only, and read-only.
