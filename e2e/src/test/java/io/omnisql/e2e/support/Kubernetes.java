@@ -24,7 +24,7 @@ import org.testcontainers.utility.MountableFile;
  * Without it the images must already be present. The container runs the image {@code OMNISQL_E2E_K3S_IMAGE}.
  */
 public final class Kubernetes implements AutoCloseable {
-    private static final String K3S = "rancher/k3s:v1.33.4-k3s1";
+    private static final String K3S = "rancher/k3s:v1.37.4-k3s1";
 
     private final KubernetesClient client;
     private final Images images;
