@@ -14,28 +14,13 @@
   <properties>
     <!-- The tests share one API server. -->
     <forkCount>1</forkCount>
-    <!-- The operator SDK before the lost events of its 5.3 line was made for this one: CONTRIBUTING.md#dependencies. -->
-    <quarkus.platform.version>3.30.7</quarkus.platform.version>
+    <!-- The operator SDK 5.5 needs fabric8 7, and Quarkus 4 brings fabric8 8. -->
+    <quarkus.platform.version>3.40.2.1</quarkus.platform.version>
+    <operator-framework.version>5.5.0</operator-framework.version>
+    <kube-api-test.version>7.6.1</kube-api-test.version>
     <!-- Only the long tests need the packaged operator. -->
     <operator.skipPackage>false</operator.skipPackage>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.javaoperatorsdk</groupId>
-        <artifactId>operator-framework-bom</artifactId>
-        <version>${operator-framework.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.quarkiverse.operatorsdk</groupId>
-        <artifactId>quarkus-operator-sdk</artifactId>
-        <version>${quarkus-operator-sdk.version}</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -43,8 +28,13 @@
       <artifactId>omnisql-admin</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.quarkiverse.operatorsdk</groupId>
-      <artifactId>quarkus-operator-sdk</artifactId>
+      <groupId>io.javaoperatorsdk</groupId>
+      <artifactId>operator-framework-core</artifactId>
+      <version>${operator-framework.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-httpclient-vertx</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -74,6 +64,7 @@
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kube-api-test</artifactId>
+      <version>${kube-api-test.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

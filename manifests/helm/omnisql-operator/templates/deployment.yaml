@@ -43,7 +43,7 @@ spec:
         - name: OMNISQL_OPERATOR_IMAGES_POSTGRES
           value: {{ include "operator.image" (list .Values.images.postgres .) }}
         {{- with .Values.watchNamespaces }}
-        - name: QUARKUS_OPERATOR_SDK_NAMESPACES
+        - name: OMNISQL_OPERATOR_NAMESPACES
           value: {{ join "," . }}
         {{- end }}
         {{- if ne .Values.logLevel "INFO" }}

@@ -3,12 +3,17 @@ package io.omnisql.operator.reconcile;
 import io.omnisql.operator.dependent.desired.DesiredState.ReleaseImages;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
+import java.util.Optional;
+import java.util.Set;
 
 /** Settings of the operator itself. */
 @ConfigMapping(prefix = "omnisql.operator")
 public interface OperatorConfig {
     /** Default images of this release. */
     Images images();
+
+    /** The namespaces whose resources the operator manages, separated by commas. By default it manages all. */
+    Optional<Set<String>> namespaces();
 
     /** Whether several operator instances elect a leader, so that only one of them is active. */
     @WithDefault("true")

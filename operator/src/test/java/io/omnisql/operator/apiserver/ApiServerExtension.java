@@ -23,9 +23,8 @@ final class ApiServerExtension implements ParameterResolver {
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        var running = context.getRoot()
-                .getStore(PLACE)
-                .getOrComputeIfAbsent(Running.class, key -> new Running(), Running.class);
+        var running =
+                context.getRoot().getStore(PLACE).computeIfAbsent(Running.class, key -> new Running(), Running.class);
         var type = parameter.getParameter().getType();
         return type == AuditLog.class ? running.audit : type == KubeAPIServer.class ? running.server : running.client;
     }

@@ -13,6 +13,7 @@ import io.omnisql.operator.OperatorImage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class OperatorLeaseIT {
                 OperatorMemoryIT.freePort(),
                 "INFO",
                 folder,
-                true);
+                Map.of("OMNISQL_OPERATOR_LEADER_ELECTION", "true"));
         await().atMost(TIMEOUT)
                 .until(() -> lease.get() != null && operator.log().contains("started in"));
     }

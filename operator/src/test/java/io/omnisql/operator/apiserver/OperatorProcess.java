@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -20,12 +21,17 @@ final class OperatorProcess implements AutoCloseable {
     /** Starts the operator with that kubeconfig. Its log is written to the folder. */
     OperatorProcess(long memoryBytes, String kubeconfig, int adminPort, String logLevel, Path folder)
             throws IOException {
-        this(memoryBytes, kubeconfig, adminPort, logLevel, folder, false);
+        this(memoryBytes, kubeconfig, adminPort, logLevel, folder, Map.of());
     }
 
-    /** The lease is in the namespace {@code default}. */
+    /** Sets further environment variables. If they enable the election, the lease is in the namespace {@code default}. */
     OperatorProcess(
-            long memoryBytes, String kubeconfig, int adminPort, String logLevel, Path folder, boolean takesLease)
+            long memoryBytes,
+            String kubeconfig,
+            int adminPort,
+            String logLevel,
+            Path folder,
+            Map<String, String> variables)
             throws IOException {
         log = folder.resolve("operator.log");
         List<String> command = new ArrayList<>();
@@ -44,9 +50,10 @@ final class OperatorProcess implements AutoCloseable {
         environment.put("QUARKUS_HTTP_PORT", "0");
         environment.put("QUARKUS_LOG_LEVEL", logLevel);
         environment.put("MALLOC_ARENA_MAX", "2"); // As in the image.
-        environment.put("OMNISQL_OPERATOR_LEADER_ELECTION", Boolean.toString(takesLease));
+        environment.put("OMNISQL_OPERATOR_LEADER_ELECTION", "false");
         environment.put("KUBERNETES_NAMESPACE", "default");
         environment.put("OMNISQL_OPERATOR_ADMIN_PORT", Integer.toString(adminPort));
+        environment.putAll(variables);
         process = builder.start();
     }
 

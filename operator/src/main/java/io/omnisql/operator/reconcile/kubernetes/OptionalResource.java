@@ -4,8 +4,8 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.javaoperatorsdk.operator.api.config.ControllerConfiguration;
 import java.net.HttpURLConnection;
+import java.util.Set;
 import org.jboss.logging.Logger;
 
 /** A custom resource that the installation of an earlier release lacks. The operator then works without it. */
@@ -14,18 +14,16 @@ public final class OptionalResource {
 
     private OptionalResource() {}
 
-    /** Whether the resource of this controller is defined, and the operator may read it. Logs a warning if not. */
-    public static <T extends HasMetadata> boolean isInstalled(
-            KubernetesClient client, ControllerConfiguration<T> controller) {
-        var resources = client.resources(controller.getResourceClass());
+    /** Whether the kind is defined, and the operator may read it in these namespaces, or in all if none is given. Logs a warning if not. */
+    public static boolean isInstalled(
+            KubernetesClient client, Class<? extends HasMetadata> kind, Set<String> namespaces) {
+        var resources = client.resources(kind);
         var one = new ListOptionsBuilder().withLimit(1L).build();
         try {
-            if (controller.getInformerConfig().watchAllNamespaces()) {
+            if (namespaces.isEmpty()) {
                 resources.inAnyNamespace().list(one);
             } else {
-                controller
-                        .getEffectiveNamespaces()
-                        .forEach(namespace -> resources.inNamespace(namespace).list(one));
+                namespaces.forEach(namespace -> resources.inNamespace(namespace).list(one));
             }
             return true;
         } catch (KubernetesClientException e) {
@@ -34,7 +32,7 @@ public final class OptionalResource {
             }
             LOG.warnf(
                     "A resource is ignored. To use it, install the definitions and rights of this release and restart the operator: kind=%s status=%d",
-                    HasMetadata.getKind(controller.getResourceClass()), e.getCode());
+                    HasMetadata.getKind(kind), e.getCode());
             return false;
         }
     }

@@ -1,5 +1,6 @@
 package io.omnisql.operator.plan.sharding;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.operator.api.GroupStage;
@@ -67,7 +68,7 @@ class RestorePlanTest {
             Member:done Member:done                   | 0 | [Member, Member]              | [1, 2]    | true  | false | Restored
             """)
     void routersGetOnlyGroupsOfTheRestorePoint(ArgumentsAccessor row) {
-        var view = view(row.getString(0), row.getInteger(1));
+        var view = view(requireNonNull(row.getString(0)), requireNonNull(row.getInteger(1)));
 
         assertThat(GroupPlan.next(view).values()).hasToString(row.getString(2));
         assertThat(GroupPlan.offered(view)).hasToString(row.getString(3));
