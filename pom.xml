@@ -35,11 +35,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <quarkus.platform.version>3.40.2.1</quarkus.platform.version>
-    <!-- Newer patches than those of Quarkus' platform, for all modules. -->
-    <netty.version>4.1.142.Final</netty.version>
-    <vertx.version>4.5.38</vertx.version>
-    <pgjdbc.version>42.7.15</pgjdbc.version>
+    <quarkus.platform.version>4.0.2.1</quarkus.platform.version>
     <postgresql.binaries.version>17.12.0</postgresql.binaries.version>
     <jspecify.version>1.0.1</jspecify.version>
     <checker-qual.version>4.5.0</checker-qual.version>
@@ -56,8 +52,6 @@
     <scram.version>3.4</scram.version>
     <xchart.version>4.0.4</xchart.version>
     <vectorgraphics2d.version>0.13</vectorgraphics2d.version>
-    <quarkus-operator-sdk.version>7.4.0</quarkus-operator-sdk.version>
-    <operator-framework.version>5.2.3</operator-framework.version>
 
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
     <surefire-plugin.version>3.7.0</surefire-plugin.version>
@@ -84,58 +78,6 @@
 
   <dependencyManagement>
     <dependencies>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-core</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-web</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-web-common</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-web-client</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-auth-common</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-bridge-common</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-uri-template</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-codegen</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.postgresql</groupId>
-        <artifactId>postgresql</artifactId>
-        <version>${pgjdbc.version}</version>
-      </dependency>
       <dependency>
         <groupId>io.quarkus.platform</groupId>
         <artifactId>quarkus-bom</artifactId>

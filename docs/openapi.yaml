@@ -510,7 +510,6 @@ components:
         message:
           type: string
           description: What is wrong and what to do.
-# BEGIN admin API. Edit this part here; the rest is generated from the code.
     MembershipView:
       type: object
       description: What a node knows about itself and its cluster.
@@ -1052,13 +1051,11 @@ components:
     Refused:
       description: "400: wrong request or unknown field; 401: wrong token; 409: conflict with the state; 503: not possible now."
       content: {application/json: {schema: {$ref: "#/components/schemas/Refusal"}}}
-# END admin API
   securitySchemes:
     role:
       type: http
       description: "A role of the database and its password, as on the SQL port."
       scheme: basic
-# BEGIN admin API. Edit this part here; the rest is generated from the code.
     adminToken:
       type: http
       description: The admin token of the node. Only the management port accepts it.
@@ -1067,7 +1064,6 @@ components:
       type: http
       description: A token from /admin/v1/join-tokens.
       scheme: bearer
-# END admin API
 tags:
 - name: Administration
 - name: SQL
@@ -1180,7 +1176,6 @@ paths:
                 $ref: "#/components/schemas/NodeStatus"
         "503":
           description: The replication protocol of this node does not run yet.
-# BEGIN admin API. Edit this part here; the rest is generated from the code.
   /admin/v1/membership:
     servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
     get:
@@ -1547,7 +1542,6 @@ paths:
       responses:
         "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/MemberIdResult"}}}}
         default: {$ref: "#/components/responses/Refused"}
-# END admin API
 info:
   title: OmniSQL node
   version: 0.3.0

@@ -33,15 +33,14 @@ done
 
 # Installs a copy in the cache, unless that has the same files already. Compiled libraries stay there.
 install_clients() {
-  local pgjdbc files
-  pgjdbc=$(sed -n 's|.*<pgjdbc.version>\(.*\)</.*|\1|p' "$root/pom.xml")
-  files=$(cd "$root/e2e/drivers" && find . -type f -exec sha256sum {} + | sort && echo "$pgjdbc")
+  local files
+  files=$(cd "$root/e2e/drivers" && find . -type f -exec sha256sum {} + | sort)
   [ "$files" != "$(cat "$cache/installed" 2>/dev/null)" ] || return 0
   echo "Installing the drivers ..."
   mkdir -p "$cache"
   rm -f "$cache/installed" "$cache"/pgjdbc/*.jar
   cp -r "$root/e2e/drivers/." "$cache"
-  (cd "$cache" && ./install.sh "$pgjdbc") >"$work/install.log" 2>&1 </dev/null || { tail -n 30 "$work/install.log" >&2 && fail "the drivers cannot be installed"; }
+  (cd "$cache" && ./install.sh) >"$work/install.log" 2>&1 </dev/null || { tail -n 30 "$work/install.log" >&2 && fail "the drivers cannot be installed"; }
   echo "$files" >"$cache/installed"
 }
 

@@ -40,7 +40,7 @@ find_java() {
 is_outdated() {
   ! is_archive || return 1
   local sources=("$programs_root"/{pom.xml,{libs/*,"$1"}/{pom.xml,src/main}})
-  [ "$1" != node ] || sources+=("$programs_root"/console/{pom.xml,bundle.xml,src/main})
+  [ "$1" != node ] || sources+=("$programs_root"/{console/{pom.xml,bundle.xml,src/main},docs/openapi.yaml})
   [ "$1" != operator ] || sources+=("$programs_root/compose/prometheus")
   [ ! -f "${jars[$1]}" ] || [ -n "$(find "${sources[@]}" -path '*/libs/testkit/*' -prune -o -newer "${jars[$1]}" -print -quit)" ]
 }

@@ -30,7 +30,6 @@ for_each_copy() {
   done
   "$1" manifests/helm/omnisql-operator/Chart.yaml '^version: ' "$(number)"
   "$1" docs/openapi.yaml '^  version: ' "$(number)"
-  "$1" node/src/main/resources/application.properties '^quarkus.smallrye-openapi.info-version=' "$(number)"
   "$1" client/src/main/java/io/omnisql/client/ClientMain.java '^ *version = "omnisql-client ' "$(number)"
 }
 

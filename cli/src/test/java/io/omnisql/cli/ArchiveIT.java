@@ -131,7 +131,7 @@ class ArchiveIT {
 
         Unpacked.Result status = user().run("omnisql status --output json");
         assertThat(status.exitCode()).isIn(6, 7);
-        assertThat(status.json().at("/nodes/1/problem").asText()).isEqualTo("it is drained");
+        assertThat(status.json().at("/nodes/1/problem").asString()).isEqualTo("it is drained");
         assertThat(user().run("omnisql status --wait --timeout 1").exitCode()).isEqualTo(5);
         ok("omnisql drain node-2 --cancel");
         assertThat(ok("omnisql status --wait").out()).contains("healthy, 3 of 3 nodes ready");
@@ -150,7 +150,7 @@ class ArchiveIT {
                         15434 + offset, 18084 + offset, 19084 + offset, 17004 + offset, DEMO));
         Files.setPosixFilePermissions(
                 user().home().resolve("new.properties"), PosixFilePermissions.fromString("rw-r--r--"));
-        String uid = ok("omnisql members -o json").json().path("clusterUid").asText();
+        String uid = ok("omnisql members -o json").json().path("clusterUid").asString();
         Unpacked.Started node = user().start("exec omnisql start --config new.properties");
         try {
             Awaitility.await()
@@ -280,7 +280,7 @@ class ArchiveIT {
                 MOVE STARTED          TABLES  FROM KEY  BELOW KEY  GROUPS     DURATION  PAUSE  STATE
                 2026-05-01T12:01:00Z  pet     ''        -          1 -> 1, 2  2500 ms   40 ms  done
                 2026-05-01T12:00:00Z  pet     ''        -          1 -> 2     1000 ms   -      failed: its router was lost""");
-        assertThat(ok("omnisql shards -o json").json().at("/ranges/2/lower").asText())
+        assertThat(ok("omnisql shards -o json").json().at("/ranges/2/lower").asString())
                 .isEqualTo("<b>Zoë's");
         ok(asSystem + "-c 'DROP SCHEMA omnisql, omnisql_ranges CASCADE'");
     }

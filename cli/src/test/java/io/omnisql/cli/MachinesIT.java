@@ -3,7 +3,6 @@ package io.omnisql.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** An ordinary user installs the archive on three machines, which are network namespaces with a home folder each. */
 @Tag("long")
@@ -77,12 +77,12 @@ class MachinesIT {
 
     private void refusalsChangeNothing(String used, String valid, JsonNode expiring) throws Exception {
         await().until(() ->
-                Instant.now().isAfter(Instant.parse(expiring.path("expiresAt").asText())));
+                Instant.now().isAfter(Instant.parse(expiring.path("expiresAt").asString())));
         String state = "cat " + FOLDER + "/{join-tokens.json,node/identity.json}";
         String before = ok(1, state).out();
 
         refused(3, used, "has been used");
-        refused(3, expiring.path("command").asText() + OPTIONS, "has expired");
+        refused(3, expiring.path("command").asString() + OPTIONS, "has expired");
         refused(3, valid.replaceFirst("\\.\\p{XDigit}{32}", "." + "0".repeat(32)), "has not issued");
         refused(3, valid.replaceFirst("\\p{XDigit}{64}", "0".repeat(64)), "another certificate authority");
         refused(3, valid + " --replace 9", "no member has the id 9");

@@ -2,7 +2,6 @@ package io.omnisql.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.client.Json;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** The archive, unpacked in a folder with a space in its name. Its commands run as an ordinary user without Java, Maven and Git. */
 final class Unpacked {

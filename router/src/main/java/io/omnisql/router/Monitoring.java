@@ -8,8 +8,8 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.prometheus.PrometheusConfig;
-import io.micrometer.prometheus.PrometheusMeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.postgres.admission.RequestedHost;
 import io.omnisql.postgres.login.RouterSecret;
@@ -39,7 +39,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The router's management port: health, metrics, and the states of the groups. It changes nothing, and shows no names or keys. */
-@SuppressWarnings("deprecation") // Quarkus ships this registry.
 final class Monitoring {
     private static final int CONNECTIONS_MAX = 100;
     private static final int IDLE_SECONDS = 10;

@@ -2,7 +2,6 @@ package io.omnisql.cli.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.client.Json;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
@@ -17,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** An {@code OmniSqlCluster}. All access goes through the user's kubectl, and so has the user's credentials and rights. */
 public final class KubernetesCluster implements Cluster {
@@ -36,7 +36,7 @@ public final class KubernetesCluster implements Cluster {
     public static KubernetesCluster find(Program kubectl, @Nullable String wanted) {
         List<String> names = new ArrayList<>();
         items(kubectl.with("get", RESOURCE))
-                .forEach(item -> names.add(item.at("/metadata/name").asText()));
+                .forEach(item -> names.add(item.at("/metadata/name").asString()));
         var cluster = new KubernetesCluster(kubectl, choose(names, wanted));
         // A signal to this process alone would leave the port forwarders behind.
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));

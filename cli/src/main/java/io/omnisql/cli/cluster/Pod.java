@@ -2,7 +2,6 @@ package io.omnisql.cli.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.client.AdminClient;
 import io.omnisql.admin.client.Transport;
 import io.omnisql.cli.system.ExitCode;
@@ -18,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** A node on Kubernetes. Its ports are reached by {@code kubectl port-forward}, which network policies do not restrict. */
 final class Pod implements Node {
@@ -40,7 +40,7 @@ final class Pod implements Node {
 
     @Override
     public String name() {
-        return resource.at("/metadata/name").asText();
+        return resource.at("/metadata/name").asString();
     }
 
     @Override
@@ -81,7 +81,7 @@ final class Pod implements Node {
     }
 
     private boolean isEncrypted() {
-        return resource.at("/spec/containers").findValuesAsText("scheme").contains("HTTPS");
+        return resource.at("/spec/containers").findValuesAsString("scheme").contains("HTTPS");
     }
 
     /** Forwards this port in place of the previous one, and returns its URL. The nodes' certificate has the name localhost. */

@@ -1,6 +1,5 @@
 package io.omnisql.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.client.AdminClient;
 import io.omnisql.admin.client.Json;
 import io.omnisql.cli.system.ExitCode;
@@ -11,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "api",

@@ -1,6 +1,5 @@
 package io.omnisql.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.backup.Job;
 import io.omnisql.admin.backup.Report;
 import io.omnisql.admin.client.AdminClient;
@@ -17,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "backup",

@@ -1,7 +1,5 @@
 package io.omnisql.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.omnisql.admin.client.Json;
 import io.omnisql.cli.report.InsightsText;
 import io.omnisql.cli.system.ExitCode;
@@ -10,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(
         name = "insights",
@@ -54,18 +54,18 @@ final class InsightsCommand implements Runnable {
             description = "Show the text and the plan of a statement, without executing it.")
     void plan(@Parameters(paramLabel = "ID", description = "The statement's id in the list.") String id) {
         JsonNode answer = ask("insights/plan", Json.object().put("id", id));
-        String text = answer.path("text").asText();
-        if (!answer.path("plan").isTextual()) {
-            throw new Failure(ExitCode.FAILED, answer.path("problem").asText() + "\n" + text);
+        String text = answer.path("text").asString();
+        if (!answer.path("plan").isString()) {
+            throw new Failure(ExitCode.FAILED, answer.path("problem").asString() + "\n" + text);
         }
         invocation.print(
                 answer,
                 "%s\n\nGeneric plan in the database %s, as the role %s:\n%s"
                         .formatted(
                                 text,
-                                answer.path("database").asText(),
-                                answer.path("plannedAs").asText(),
-                                answer.path("plan").asText()));
+                                answer.path("database").asString(),
+                                answer.path("plannedAs").asString(),
+                                answer.path("plan").asString()));
     }
 
     private JsonNode ask(String call, ObjectNode body) {

@@ -1,6 +1,5 @@
 package io.omnisql.cli.command;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.omnisql.admin.client.Json;
 import io.omnisql.cli.cluster.Cluster;
 import io.omnisql.cli.cluster.Node;
@@ -14,6 +13,7 @@ import io.omnisql.cli.system.Program;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What all commands need during one run: the options, the cluster that they name, and the output. */
 final class Invocation implements AutoCloseable {

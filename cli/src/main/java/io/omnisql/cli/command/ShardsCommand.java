@@ -1,9 +1,9 @@
 package io.omnisql.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.cli.cluster.Survey;
 import io.omnisql.cli.report.ShardList;
 import picocli.CommandLine.Command;
+import tools.jackson.databind.JsonNode;
 
 @Command(
         name = "shards",

@@ -1,6 +1,5 @@
 package io.omnisql.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.client.AdminClient;
 import io.omnisql.admin.join.JoinToken;
 import io.omnisql.cli.cluster.Discovery;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 @Command(name = "token", abbreviateSynopsis = true, description = "Print a command that lets one more machine join.")
 final class TokenCommand implements Runnable {
@@ -47,9 +47,9 @@ final class TokenCommand implements Runnable {
 
     static Issued issue(AdminClient member, Duration validity, boolean isService) {
         JsonNode answer = member.post("join-tokens", Map.of("validSeconds", validity.toSeconds()));
-        String address = answer.path("address").asText();
-        String token = answer.path("token").asText();
+        String address = answer.path("address").asString();
+        String token = answer.path("token").asString();
         String program = isService ? "sudo omnisql join --service " : "omnisql join ";
-        return new Issued(address, token, answer.path("expiresAt").asText(), program + address + " --token " + token);
+        return new Issued(address, token, answer.path("expiresAt").asString(), program + address + " --token " + token);
     }
 }

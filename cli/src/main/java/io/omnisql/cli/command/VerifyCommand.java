@@ -1,7 +1,5 @@
 package io.omnisql.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.omnisql.admin.client.AdminClient;
 import io.omnisql.admin.client.Json;
 import io.omnisql.cli.cluster.Node;
@@ -16,6 +14,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(
         name = "verify",
@@ -82,15 +82,15 @@ final class VerifyCommand implements Callable<Integer> {
             case "intact" ->
                 "other members compared: " + report.path("comparedMembers").size();
             case "damaged" ->
-                findings.path(0).path("file").asText() + ": "
-                        + findings.path(0).path("detail").asText()
+                findings.path(0).path("file").asString() + ": "
+                        + findings.path(0).path("detail").asString()
                         + (findings.size() > 1 ? " (and " + (findings.size() - 1) + " more)" : "");
-            default -> report.path("message").asText("the node has restarted");
+            default -> report.path("message").asString("the node has restarted");
         };
     }
 
     private static String state(JsonNode report) {
-        return report.path("state").asText();
+        return report.path("state").asString();
     }
 
     private static String size(JsonNode report, String field) {

@@ -1,10 +1,10 @@
 package io.omnisql.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.Readiness;
 import io.omnisql.cli.system.Deadline;
 import java.util.List;
 import java.util.Objects;
+import tools.jackson.databind.JsonNode;
 
 /** Waits until nodes accept clients and agree on a leader. It shows the steps of a restore, each of which renews the deadline. */
 final class LeaderWait {

@@ -167,10 +167,10 @@ record LocalCluster(Caller caller, DataFolder folder, LocalPorts ports, Map<Stri
                 .map(file -> file.path("installation"))
                 .findFirst()
                 .ifPresent(installation -> {
-                    String version = installation.path("version").asText().replace("V", "");
+                    String version = installation.path("version").asString().replace("V", "");
                     if (!version.equals(stored)) {
                         folder.deleteEntries(DataFolder.POSTGRES_PROGRAMS);
-                        Optional.ofNullable(installation.path("folder").textValue())
+                        Optional.ofNullable(installation.path("folder").stringValue(null))
                                 .ifPresent(programs -> folder.write(DataFolder.POSTGRES_PROGRAMS, programs));
                         folder.write(DataFolder.POSTGRES_VERSION, version);
                     }

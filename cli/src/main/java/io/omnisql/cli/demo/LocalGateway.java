@@ -62,7 +62,7 @@ record LocalGateway(LocalCluster cluster, int number) {
         Deadline deadline = caller.deadline();
         while (!Loopback.get(ports().admin(), "/q/health/ready")
                 .path("status")
-                .asText()
+                .asString()
                 .equals("UP")) {
             if (process().pid().isEmpty() || !deadline.pause(Caller.POLL)) {
                 caller.terminal().note(process().logTail());

@@ -2,7 +2,6 @@ package io.omnisql.cli.demo;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.MembershipView;
 import io.omnisql.admin.Readiness;
 import io.omnisql.admin.client.AdminClient;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** One node of the local cluster: its folder, its process and its answers. */
 record LocalNode(int number, DataFolder folder, LocalPorts ports) {
@@ -62,7 +62,7 @@ record LocalNode(int number, DataFolder folder, LocalPorts ports) {
     Optional<LocalPorts> portsAtCreation() {
         JsonNode identity = folder.read("identity.json").flatMap(Json::parse).orElseGet(Json::object);
         for (JsonNode member : identity.at("/beginning/configuration/members")) {
-            Matcher address = PEER_ADDRESS.matcher(member.path("address").asText());
+            Matcher address = PEER_ADDRESS.matcher(member.path("address").asString());
             if (member.path("memberId").equals(identity.path("memberId")) && address.matches()) {
                 return Optional.of(new LocalPorts(Integer.parseInt(address.group(1)) - new LocalPorts(number).peer()));
             }
@@ -129,10 +129,10 @@ record LocalNode(int number, DataFolder folder, LocalPorts ports) {
                 "%s  %-8s leader=%s decided=%s applied=%s  pid %s"
                         .formatted(
                                 name(),
-                                status.path("role").asText(),
-                                status.path("leader").asText(),
-                                status.path("decidedIndex").asText(),
-                                status.path("appliedIndex").asText(),
+                                status.path("role").asString(),
+                                status.path("leader").asString(),
+                                status.path("decidedIndex").asString(),
+                                status.path("appliedIndex").asString(),
                                 pid.get()),
                 "        " + Loopback.postgres(ports),
                 "        " + Loopback.http(ports.http()) + "  (status: /v1/status, SQL: /v1/sql)",

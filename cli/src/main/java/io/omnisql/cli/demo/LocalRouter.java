@@ -1,6 +1,5 @@
 package io.omnisql.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.cli.cluster.LocalPorts;
 import io.omnisql.cli.system.BackgroundProcess;
 import io.omnisql.cli.system.Deadline;
@@ -12,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** The router of the local sharded database. Its files are in the database's folder. */
 record LocalRouter(Caller caller, DataFolder folder, LocalPorts ports) {
@@ -62,7 +62,7 @@ record LocalRouter(Caller caller, DataFolder folder, LocalPorts ports) {
                                     .with(folder.file(SETTINGS).toString()),
                             installation.home());
         }
-        await("/q/health/ready", answer -> answer.path("status").asText().equals("UP"));
+        await("/q/health/ready", answer -> answer.path("status").asString().equals("UP"));
     }
 
     /** Waits until the router reports the group in one of these states. */
@@ -71,7 +71,7 @@ record LocalRouter(Caller caller, DataFolder folder, LocalPorts ports) {
                 "/v1/groups",
                 groups -> groups.valueStream()
                         .anyMatch(group -> group.path("number").asInt() == number
-                                && states.contains(group.path("state").asText())));
+                                && states.contains(group.path("state").asString())));
     }
 
     /** Whether it has ended because a cluster with data cannot become a group. That cluster is then unchanged. */

@@ -2,8 +2,6 @@ package io.omnisql.cli.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.omnisql.admin.client.Json;
 import io.omnisql.admin.client.Transport;
 import io.omnisql.admin.client.UrlTransport;
@@ -16,6 +14,8 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Addresses on this machine, and questions to servers that may not run. */
 final class Loopback {

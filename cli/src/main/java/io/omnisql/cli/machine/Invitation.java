@@ -1,6 +1,5 @@
 package io.omnisql.cli.machine;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.client.AdminClient;
 import io.omnisql.admin.client.Transport;
 import io.omnisql.admin.client.UrlTransport;
@@ -16,6 +15,7 @@ import java.net.URISyntaxException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
+import tools.jackson.databind.JsonNode;
 
 /** A join token, and the management port of the member that has issued it. Nothing is sent to a server of another cluster. */
 public record Invitation(URI member, JoinToken token) {

@@ -1,6 +1,5 @@
 package io.omnisql.cli.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.cli.output.Table;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The report of Insights, for people. */
 public final class InsightsText {
@@ -52,7 +52,7 @@ public final class InsightsText {
 
     private static String withGaps(String text, JsonNode part) {
         List<String> lines = new ArrayList<>(List.of(text));
-        part.path("gaps").forEach(gap -> lines.add("Note: " + gap.asText()));
+        part.path("gaps").forEach(gap -> lines.add("Note: " + gap.asString()));
         return String.join("\n", lines);
     }
 
@@ -65,14 +65,14 @@ public final class InsightsText {
                 .sorted(Comparator.comparingDouble(each -> -cost(each, order)))
                 .limit(limit)
                 .forEach(each -> table.add(
-                        each.path("id").asText(),
+                        each.path("id").asString(),
                         Math.round(100 * cost(each, Order.total) / all) + " %",
                         duration(cost(each, Order.total)),
                         each.path("calls"),
                         duration(cost(each, Order.mean)),
-                        each.path("database").asText(),
-                        each.path("role").asText(),
-                        shortened(each.path("text").asText())));
+                        each.path("database").asString(),
+                        each.path("role").asString(),
+                        shortened(each.path("text").asString())));
         return table;
     }
 
@@ -90,9 +90,9 @@ public final class InsightsText {
         var table = new Table("DATABASE", "INDEX", "TABLE", "SIZE", "VERDICT");
         for (JsonNode index : indexes.path("entries")) {
             table.add(
-                    index.path("database").asText(),
-                    index.path("name").asText(),
-                    index.path("table").asText(),
+                    index.path("database").asString(),
+                    index.path("name").asString(),
+                    index.path("table").asString(),
                     Table.size(index.path("bytes").asLong()),
                     index.path("unused").asBoolean() ? "unused" : "not certain");
         }
@@ -103,8 +103,8 @@ public final class InsightsText {
         var table = new Table("DATABASE", "TABLE", "DEAD ROWS", "LIVE ROWS", "XID AGE", "LAST VACUUM", "AUTOVACUUM");
         for (JsonNode each : tables.path("entries")) {
             table.add(
-                    each.path("database").asText(),
-                    each.path("name").asText(),
+                    each.path("database").asString(),
+                    each.path("name").asString(),
                     each.path("deadRows"),
                     each.path("liveRows"),
                     each.path("transactionIdAge") + (each.path("needsFreezing").asBoolean() ? " (needs freezing)" : ""),
@@ -118,9 +118,9 @@ public final class InsightsText {
         var table = new Table("DATABASE", "CODE", "REASON", "SESSIONS");
         for (JsonNode pin : pins.path("entries")) {
             table.add(
-                    pin.path("database").asText(),
-                    pin.path("object").textValue(),
-                    pin.path("reason").asText(),
+                    pin.path("database").asString(),
+                    pin.path("object").stringValue(null),
+                    pin.path("reason").asString(),
                     pin.path("sessions"));
         }
         return table;

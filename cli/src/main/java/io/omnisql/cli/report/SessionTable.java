@@ -1,11 +1,11 @@
 package io.omnisql.cli.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.omnisql.cli.output.Table;
 import java.time.Instant;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The answer of the admin API's call {@code sessions}, for people. */
 public final class SessionTable {
@@ -15,7 +15,7 @@ public final class SessionTable {
 
     /** The answer with only its pinned sessions. */
     public static JsonNode pinned(JsonNode list) {
-        ObjectNode pinned = list.deepCopy();
+        ObjectNode pinned = list.asObject().deepCopy();
         pinned.withArrayProperty("sessions").removeIf(session -> !session.hasNonNull("pinReason"));
         return pinned;
     }
@@ -28,13 +28,13 @@ public final class SessionTable {
             JsonNode since =
                     session.path(session.hasNonNull("statementMillis") ? "statementMillis" : "connectedMillis");
             table.add(
-                    session.path("node").asText(),
+                    session.path("node").asString(),
                     backend(session),
-                    session.path("role").asText(),
-                    session.path("database").asText(),
+                    session.path("role").asString(),
+                    session.path("database").asString(),
                     line(session.path("application")),
-                    session.path("clientAddress").textValue(),
-                    session.path("state").asText(),
+                    session.path("clientAddress").stringValue(null),
+                    session.path("state").asString(),
                     Math.max(0, now.toEpochMilli() - since.asLong()) / 1_000 + " s",
                     pin(session),
                     line(session.path("statement")));
@@ -44,26 +44,26 @@ public final class SessionTable {
                         .valueStream()
                         .map(gap -> "\nThe sessions of a node are missing: node=%s reason=%s"
                                 .formatted(
-                                        gap.path("node").asText(),
-                                        gap.path("reason").asText()))
+                                        gap.path("node").asString(),
+                                        gap.path("reason").asString()))
                         .collect(Collectors.joining());
     }
 
     private static @Nullable String backend(JsonNode session) {
         if (session.hasNonNull("primaryPid")) {
-            return session.path("primaryPid").asText();
+            return session.path("primaryPid").asString();
         }
-        return session.hasNonNull("standbyPid") ? session.path("standbyPid").asText() + " (standby)" : null;
+        return session.hasNonNull("standbyPid") ? session.path("standbyPid").asString() + " (standby)" : null;
     }
 
     private static @Nullable String pin(JsonNode session) {
-        String reason = session.path("pinReason").textValue();
-        String object = session.path("pinObject").textValue();
+        String reason = session.path("pinReason").stringValue(null);
+        String object = session.path("pinObject").stringValue(null);
         return object == null ? reason : reason + " in " + object;
     }
 
     private static @Nullable String line(JsonNode text) {
-        String line = text.asText("").strip().replaceAll("\\s+", " ");
+        String line = text.asString("").strip().replaceAll("\\s+", " ");
         if (line.codePointCount(0, line.length()) > STATEMENT_CHARACTERS_MAX) {
             return line.substring(0, line.offsetByCodePoints(0, STATEMENT_CHARACTERS_MAX - 3)) + "...";
         }

@@ -1,9 +1,9 @@
 package io.omnisql.cli.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.cli.output.Table;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The groups, ranges and moves of a sharded database, for people. */
 public final class ShardList {
@@ -19,7 +19,7 @@ public final class ShardList {
         for (JsonNode group : groups) {
             table.add(
                     group.path("group"),
-                    group.path("state").asText(),
+                    group.path("state").asString(),
                     group.path("ranges"),
                     size(group),
                     amount(group.path("oldestPreparedSeconds"), "s"));
@@ -35,7 +35,7 @@ public final class ShardList {
         var table = new Table("TABLE", "FROM KEY", "BELOW KEY", "GROUP", "SIZE");
         for (JsonNode range : ranges) {
             table.add(
-                    range.path("table").asText(),
+                    range.path("table").asString(),
                     key(range.path("lower")),
                     key(range.path("upper")),
                     range.path("group"),
@@ -58,24 +58,24 @@ public final class ShardList {
                 new Table("MOVE STARTED", "TABLES", "FROM KEY", "BELOW KEY", "GROUPS", "DURATION", "PAUSE", "STATE");
         for (JsonNode move : moves) {
             String targets =
-                    move.path("toGroups").valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
-            String error = move.path("error").textValue();
+                    move.path("toGroups").valueStream().map(JsonNode::asString).collect(Collectors.joining(", "));
+            String error = move.path("error").stringValue(null);
             table.add(
-                    move.path("startedAt").asText(),
-                    move.path("tables").asText(),
+                    move.path("startedAt").asString(),
+                    move.path("tables").asString(),
                     key(move.path("lower")),
                     key(move.path("upper")),
                     move.path("fromGroup") + " -> " + targets,
                     amount(move.path("durationMillis"), "ms"),
                     amount(move.path("pauseMillis"), "ms"),
-                    move.path("state").asText() + (error == null ? "" : ": " + error));
+                    move.path("state").asString() + (error == null ? "" : ": " + error));
         }
         return table.toString();
     }
 
     /** The quotes tell an empty key, or a dash, from an open end. */
     private static @Nullable String key(JsonNode bound) {
-        return bound.isTextual() ? "'" + bound.asText().replace("'", "''") + "'" : null;
+        return bound.isString() ? "'" + bound.asString().replace("'", "''") + "'" : null;
     }
 
     private static @Nullable String size(JsonNode measured) {

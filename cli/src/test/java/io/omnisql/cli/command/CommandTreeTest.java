@@ -53,7 +53,7 @@ class CommandTreeTest {
     @Test
     void errorForScriptsIsJson() {
         assertThat(run("-o", "json", "status", "--data", folder.toString())).isEqualTo(3);
-        assertThat(Json.parse(err.toString()).orElseThrow().at("/error/code").asText())
+        assertThat(Json.parse(err.toString()).orElseThrow().at("/error/code").asString())
                 .isEqualTo("unreachable");
     }
 

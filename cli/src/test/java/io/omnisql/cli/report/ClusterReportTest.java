@@ -2,12 +2,12 @@ package io.omnisql.cli.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.omnisql.admin.Readiness;
 import io.omnisql.cli.system.ExitCode;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 class ClusterReportTest {
     private static final String WARNINGS = """

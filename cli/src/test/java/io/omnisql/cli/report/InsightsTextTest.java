@@ -2,9 +2,9 @@ package io.omnisql.cli.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.client.Json;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class InsightsTextTest {
     private static final JsonNode REPORT = Json.parse("""

@@ -2,10 +2,10 @@ package io.omnisql.cli.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.client.Json;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class SessionTableTest {
     private static final Instant NOW = Instant.ofEpochSecond(10);

@@ -1,12 +1,12 @@
 package io.omnisql.client.consistency;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.ObjectMapper;
 
 /** A recorded history: one JSON object per line, in the order of completion. Thread-safe. */
 public final class History implements AutoCloseable {

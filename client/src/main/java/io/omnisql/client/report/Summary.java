@@ -1,10 +1,12 @@
 package io.omnisql.client.report;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The JSON summary of one client's load run.
@@ -28,9 +30,10 @@ public record Summary(
     /** File name in the client's result folder. */
     public static final String FILE_NAME = "summary.json";
 
-    private static final ObjectMapper JSON = new ObjectMapper()
+    private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(SerializationFeature.INDENT_OUTPUT)
-            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+            .build();
 
     /**
      * The counts and latencies of a set of requests.
@@ -52,6 +55,6 @@ public record Summary(
 
     /** Writes the file. */
     public void write(Path file) throws IOException {
-        JSON.writeValue(file.toFile(), this);
+        Files.write(file, JSON.writeValueAsBytes(this));
     }
 }

@@ -3,8 +3,6 @@ package io.omnisql.client.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.omnisql.client.connection.Outcome;
 import io.omnisql.client.connection.TestSessions;
 import io.omnisql.client.report.RequestKind;
@@ -28,6 +26,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("long")
 class LoadRunTest {
@@ -76,7 +76,7 @@ class LoadRunTest {
 
         JsonNode json =
                 new ObjectMapper().readTree(folder.resolve(Summary.FILE_NAME).toFile());
-        assertThat(json.at("/client").asText()).isEqualTo("tester");
+        assertThat(json.at("/client").asString()).isEqualTo("tester");
         assertThat(json.at("/total/ok").asLong()).isEqualTo(30);
         JsonNode latency = json.at("/byKind/write/latencyMicros");
         assertThat(latency.at("/p99").asLong())
@@ -84,7 +84,7 @@ class LoadRunTest {
                 .isLessThanOrEqualTo(latency.at("/max").asLong());
         assertThat(json.at("/byPhase/phase 1/donePerSecond").asDouble()).isEqualTo(100.0);
         assertThat(json.at("/byNode").size()).isEqualTo(1);
-        assertThat(Instant.parse(json.at("/startedAt").asText())).isBefore(Instant.now());
+        assertThat(Instant.parse(json.at("/startedAt").asString())).isBefore(Instant.now());
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.omnisql.e2e.gke;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Taint;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.awaitility.Awaitility;
+import tools.jackson.databind.ObjectMapper;
 
 /** Lends the local machines to node pools. A machine outside the pools has no zone and takes no pod. Not thread-safe. */
 final class Fleet {

@@ -1,7 +1,5 @@
 package io.omnisql.e2e.gke;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.omnisql.e2e.support.Commands;
 import java.io.IOException;
@@ -10,6 +8,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The machines of one of Terraform's node pools in one zone.
@@ -31,9 +31,9 @@ record NodePool(MachineType type, Map<String, String> labels, List<Taint> taints
         List<NodePool> pools = new ArrayList<>();
         for (JsonNode resources : state.findValues("resources")) {
             for (JsonNode resource : resources) {
-                if (resource.path("type").asText().equals("google_container_node_pool")) {
+                if (resource.path("type").asString().equals("google_container_node_pool")) {
                     JsonNode pool = resource.required("values");
-                    pool.required("node_locations").forEach(zone -> pools.add(parse(pool, zone.asText())));
+                    pool.required("node_locations").forEach(zone -> pools.add(parse(pool, zone.asString())));
                 }
             }
         }
@@ -42,27 +42,27 @@ record NodePool(MachineType type, Map<String, String> labels, List<Taint> taints
 
     private static NodePool parse(JsonNode pool, String zone) {
         JsonNode config = pool.requiredAt("/node_config/0");
-        String type = config.required("machine_type").asText();
+        String type = config.required("machine_type").asString();
         var labels = new HashMap<>(Map.of(
                 ZONE,
                 zone,
                 "node.kubernetes.io/instance-type",
                 type,
                 "cloud.google.com/gke-nodepool",
-                pool.required("name").asText()));
+                pool.required("name").asString()));
         if (config.path("spot").asBoolean()) {
             labels.put("cloud.google.com/gke-spot", "true");
         }
         config.path("labels")
                 .properties()
-                .forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
+                .forEach(label -> labels.put(label.getKey(), label.getValue().asString()));
         List<Taint> taints = new ArrayList<>();
         for (JsonNode taint : config.path("taint")) {
             taints.add(new Taint(
-                    EFFECTS.get(taint.required("effect").asText()),
-                    taint.required("key").asText(),
+                    EFFECTS.get(taint.required("effect").asString()),
+                    taint.required("key").asString(),
                     null,
-                    taint.required("value").asText()));
+                    taint.required("value").asString()));
         }
         return new NodePool(
                 MachineType.named(type),

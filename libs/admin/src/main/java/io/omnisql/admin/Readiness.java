@@ -1,10 +1,10 @@
 package io.omnisql.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * The answer of a node's readiness check. A value that the node does not send is null or false, except for {@code started}.
@@ -47,11 +47,11 @@ public record Readiness(
     public static Readiness of(JsonNode answer) {
         JsonNode data = nodeCheck(answer).path("data");
         return new Readiness(
-                answer.path("status").asText().equals("UP"),
+                answer.path("status").asString().equals("UP"),
                 data.path("started").asBoolean(true),
-                data.path("problem").textValue(),
+                data.path("problem").stringValue(null),
                 data.has("postgres") ? Boolean.valueOf(data.path("postgres").asBoolean()) : null,
-                data.path("activity").textValue(),
+                data.path("activity").stringValue(null),
                 data.path("member").asBoolean(),
                 data.path("reader").asBoolean(),
                 data.path("draining").asBoolean(),
@@ -84,7 +84,7 @@ public record Readiness(
         return nodeCheck(json)
                 .path("data")
                 .path("warnings")
-                .asText()
+                .asString()
                 .lines()
                 .map(line -> line.split(": ", 2))
                 .map(parts -> new Warning(parts[0], parts[parts.length - 1]))
@@ -93,7 +93,7 @@ public record Readiness(
 
     private static JsonNode nodeCheck(JsonNode answer) {
         for (JsonNode check : answer.path("checks")) {
-            if (check.path("name").asText().equals("node")) {
+            if (check.path("name").asString().equals("node")) {
                 return check;
             }
         }
@@ -110,7 +110,7 @@ public record Readiness(
         JsonNode lag = data.path("lagSeconds");
         return Stream.of(Promotion.values())
                 .filter(promotion ->
-                        promotion.name().equalsIgnoreCase(data.path("promotion").asText()))
+                        promotion.name().equalsIgnoreCase(data.path("promotion").asString()))
                 .findFirst()
                 .map(promotion -> new StandbyProgress(promotion, lag.isNumber() ? Long.valueOf(lag.asLong()) : null))
                 .orElse(null);

@@ -2,7 +2,6 @@ package io.omnisql.node.backup;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.backup.archive.ArchiveJson;
 import io.omnisql.backup.leader.Refusal;
 import io.omnisql.base.concurrent.Blocking;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Carries a {@link BackupRequest} to a node, which may be this one. It travels as a request for progress with a payload.

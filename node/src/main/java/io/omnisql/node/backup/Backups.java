@@ -1,6 +1,5 @@
 package io.omnisql.node.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.backup.leader.Coordinator;
 import io.omnisql.backup.leader.Policy;
 import io.omnisql.backup.leader.Refusal;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The backups on one node: a {@link Coordinator} while it runs the primary, and a {@link Worker} at all times. Thread-safe. */
 public final class Backups implements AutoCloseable {

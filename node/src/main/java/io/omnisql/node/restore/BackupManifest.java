@@ -1,8 +1,6 @@
 package io.omnisql.node.restore;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
@@ -10,18 +8,17 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Checks the files of a base backup against PostgreSQL's {@code backup_manifest}, as {@code pg_verifybackup} does. */
 final class BackupManifest {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private final Map<String, Entry> unseen = new HashMap<>();
 
-    @JsonIgnoreProperties(ignoreUnknown = true)
     private record Document(
             @JsonProperty(value = "Files", required = true) List<Entry> files) {}
 
-    @JsonIgnoreProperties(ignoreUnknown = true)
     private record Entry(
             @JsonProperty(value = "Path", required = true) String path,
             @JsonProperty("Size") long bytes,
@@ -29,8 +26,12 @@ final class BackupManifest {
 
     /** Reads the manifest, whose checksums must be CRC32C. */
     BackupManifest(InputStream json) throws IOException {
-        for (Entry entry : JSON.readValue(json, Document.class).files()) {
-            unseen.put(entry.path(), entry);
+        try {
+            JsonMapper.shared().readValue(json, Document.class).files().forEach(file -> unseen.put(file.path(), file));
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        } catch (JacksonException e) {
+            throw new IOException("the manifest cannot be read: " + e.getOriginalMessage(), e);
         }
     }
 

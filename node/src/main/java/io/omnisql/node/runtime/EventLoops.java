@@ -1,6 +1,7 @@
 package io.omnisql.node.runtime;
 
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.omnisql.base.concurrent.Blocking;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
@@ -8,9 +9,8 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Verticle;
 import io.vertx.core.Vertx;
-import io.vertx.core.impl.VertxInternal;
 import io.vertx.core.impl.VertxThread;
-import io.vertx.core.spi.transport.Transport;
+import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +30,6 @@ import java.util.stream.Stream;
 public final class EventLoops implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int FOR_PEERS = 2;
-    private static final int IO_PERCENT = 50;
     private static final int FOR_OTHERS = 2;
 
     private final Vertx vertx;
@@ -85,14 +84,16 @@ public final class EventLoops implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
         };
-        EventLoopGroup group =
-                vertx.transport().eventLoopGroup(Transport.IO_EVENT_LOOP_GROUP, FOR_PEERS, threads, IO_PERCENT);
-        var _ = vertx.getEventLoopGroup().terminationFuture().addListener(ended -> {
+        EventLoopGroup group = new MultiThreadIoEventLoopGroup(
+                FOR_PEERS, threads, vertx.transport().ioHandlerFactory());
+        var _ = vertx.eventLoopGroup().terminationFuture().addListener(ended -> {
             var _ = group.shutdownGracefully();
         });
         ClassLoader classes = Thread.currentThread().getContextClassLoader();
-        return Stream.<Context>generate(
-                        () -> vertx.createEventLoopContext(group.next(), vertx.getWorkerPool(), classes))
+        return Stream.<Context>generate(() -> vertx.contextBuilder()
+                        .withEventLoop(group.next())
+                        .withClassLoader(classes)
+                        .build())
                 .limit(FOR_PEERS)
                 .toList();
     }

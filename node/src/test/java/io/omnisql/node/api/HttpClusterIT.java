@@ -2,9 +2,8 @@ package io.omnisql.node.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.omnisql.node.cluster.Administration;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.SharedCluster;
@@ -29,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** SQL over HTTP, status and metrics of a whole cluster. */
 @Tag("long")
@@ -143,15 +144,16 @@ class HttpClusterIT {
             JsonNode status = JSON.readTree(node.get("/v1/status"));
             assertThat(status.path("node").asInt()).isEqualTo(id);
             assertThat(status.path("leader").asInt()).isEqualTo(leader);
-            assertThat(status.path("role").asText()).isEqualTo(id == leader ? "leader" : "follower");
+            assertThat(status.path("role").asString()).isEqualTo(id == leader ? "leader" : "follower");
             assertThat(status.path("appliedIndex").asLong()).isPositive();
             assertThat(status.path("peers"))
                     .hasSize(2)
                     .allMatch(peer -> peer.path("connected").asBoolean());
-            assertThat(status.path("postgres").path("applier").asText()).isEqualTo("running");
-            assertThat(status.path("versions").path("postgresql").asText()).startsWith(PostgresPrograms.VERSION + ".");
+            assertThat(status.path("postgres").path("applier").asString()).isEqualTo("running");
+            assertThat(status.path("versions").path("postgresql").asString())
+                    .startsWith(PostgresPrograms.VERSION + ".");
             JsonNode replication = status.path("replication");
-            assertThat(replication.path("activity").asText()).isEqualTo(id == leader ? "primary" : "standby");
+            assertThat(replication.path("activity").asString()).isEqualTo(id == leader ? "primary" : "standby");
             assertThat(replication.path("canLead").asBoolean()).isTrue();
             assertThat(replication.path("problem").isNull()).isTrue();
             assertThat(replication.path("timeline").asInt()).isPositive();
@@ -207,7 +209,22 @@ class HttpClusterIT {
                 assertThat(value(metrics, "omnisql_" + name)).as(name).isPositive();
             }
             assertThat(value(metrics, "omnisql_problem")).isZero();
+            assertThat(value(metrics, "jvm_memory_used_bytes")).isPositive();
         }
+    }
+
+    @Test
+    void timesHttpRequestsByTheirRouteAndNotByTheirPath() {
+        TestNode node = CLUSTER.follower();
+
+        List.of("/v1/status", "/admin/v1/backups/jobs/made-up", "/v1/made-up").forEach(node::get);
+
+        await().untilAsserted(() -> assertThat(node.get("/q/metrics").lines())
+                .filteredOn(line -> line.startsWith("http_server_requests_seconds_count"))
+                .anyMatch(line -> line.contains("status=\"200\",uri=\"/v1/status\""))
+                .anyMatch(line -> line.contains("uri=\"/admin/v1/backups/jobs/:id\""))
+                .anyMatch(line -> line.contains("status=\"404\""))
+                .noneMatch(line -> line.contains("made-up")));
     }
 
     @Test

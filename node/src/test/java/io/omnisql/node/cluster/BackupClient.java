@@ -3,8 +3,6 @@ package io.omnisql.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
@@ -12,6 +10,8 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Uses the admin API for backups at one node. */
 public record BackupClient(TestNode node) {
@@ -37,15 +37,15 @@ public record BackupClient(TestNode node) {
         return awaitStatus(status -> status.has("restorable")
                 && !status.has("problem")
                 && status.path("jobs").valueStream().allMatch(job -> job.has("finishedAt"))
-                && Instant.parse(status.at("/restorable/until").asText()).isAfter(now));
+                && Instant.parse(status.at("/restorable/until").asString()).isAfter(now));
     }
 
     JsonNode awaitProblem(String code) {
-        return awaitStatus(status -> status.at("/problem/code").asText().equals(code));
+        return awaitStatus(status -> status.at("/problem/code").asString().equals(code));
     }
 
     JsonNode awaitJob(JsonNode job, Predicate<JsonNode> condition) {
-        return awaitAnswer(ROOT + "/jobs/" + job.path("id").asText(), condition);
+        return awaitAnswer(ROOT + "/jobs/" + job.path("id").asString(), condition);
     }
 
     JsonNode awaitEnd(JsonNode job) {
@@ -62,7 +62,7 @@ public record BackupClient(TestNode node) {
     void assertRefused(String path, String body, int status, String code) throws IOException {
         HttpResponse<String> answer = node.order(ROOT + path, body);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
-        assertThat(JSON.readTree(answer.body()).at("/error/code").asText()).isEqualTo(code);
+        assertThat(JSON.readTree(answer.body()).at("/error/code").asString()).isEqualTo(code);
     }
 
     void awaitMetric(String line) {

@@ -3,7 +3,6 @@ package io.omnisql.node.cluster;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.archive.BaseBackup;
 import io.omnisql.backup.archive.Keys;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Three nodes back up to a folder. */
 @Tag("long")
@@ -47,7 +47,7 @@ class BackupIT {
         store = ObjectStore.open(StoreSettings.of(location));
         cluster = TestCluster.start(folder, 3, Map.of("OMNISQL_BACKUP_LOCATION", location));
         cluster.execute("CREATE TABLE notes (note text)");
-        archive = Archive.open(store, client().awaitRestorable().path("archive").asText(), Keys.NONE);
+        archive = Archive.open(store, client().awaitRestorable().path("archive").asString(), Keys.NONE);
     }
 
     @BeforeEach
@@ -73,7 +73,7 @@ class BackupIT {
         BackupClient client = client();
         JsonNode job = client.awaitEnd(client.post("", "{\"name\":\"before-upgrade\"}"));
 
-        assertThat(job.path("state").asText()).as(job.toString()).isEqualTo("succeeded");
+        assertThat(job.path("state").asString()).as(job.toString()).isEqualTo("succeeded");
         assertThat(job.path("node").asInt()).isNotEqualTo(cluster.awaitLeader());
         assertThat(client.post("", "{\"name\":\"before-upgrade\"}").path("id")).isEqualTo(job.path("id"));
         BaseBackup backup = archive.catalog().restorable().getLast();
@@ -138,7 +138,7 @@ class BackupIT {
             worker = cluster.node(job.path("node").asInt());
             // The check of the copy may need a checkpoint before the base backup does.
             worker.awaitInPostgres("bool_or(wait_event = 'CheckpointStart') FROM pg_stat_activity");
-            try (var half = archive.writeBackup(job.path("id").asText())) {
+            try (var half = archive.writeBackup(job.path("id").asString())) {
                 half.beginTar().write(1);
                 assertThat(half.finish()).isPositive();
             }
@@ -147,11 +147,11 @@ class BackupIT {
         worker.kill();
         cluster.execute("INSERT INTO notes VALUES ('during a failing backup')");
 
-        assertThat(client.awaitEnd(job).path("state").asText()).isEqualTo("failed");
+        assertThat(client.awaitEnd(job).path("state").asString()).isEqualTo("failed");
         JsonNode status = client.awaitProblem("backup_failed");
-        assertThat(status.path("backups").findValuesAsText("name")).doesNotContain("interrupted");
+        assertThat(status.path("backups").findValuesAsString("name")).doesNotContain("interrupted");
         JsonNode again = client.awaitEnd(client.post("", "{\"name\":\"interrupted\"}"));
-        assertThat(again.path("state").asText()).as(again.toString()).isEqualTo("succeeded");
+        assertThat(again.path("state").asString()).as(again.toString()).isEqualTo("succeeded");
         client.awaitRestorable();
         assertThat(archive.catalog().incomplete()).isEmpty();
     }
@@ -162,9 +162,9 @@ class BackupIT {
         JsonNode point = client.post("/restore-points", "{\"name\":\"before-migration\"}");
 
         assertThat(archive.restorePoint("before-migration").orElseThrow().lsn())
-                .isEqualTo(WalPosition.parse(point.path("lsn").asText()))
+                .isEqualTo(WalPosition.parse(point.path("lsn").asString()))
                 .isLessThanOrEqualTo(archive.wal().end().orElseThrow());
-        assertThat(Instant.parse(point.path("createdAt").asText())).isInThePast();
+        assertThat(Instant.parse(point.path("createdAt").asString())).isInThePast();
         assertArchived(List.of("before-migration"), List.of());
         client.assertRefused("/restore-points", "{\"name\":\"before-migration\"}", 409, "name_exists");
     }

@@ -3,7 +3,6 @@ package io.omnisql.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.backup.store.Minio;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
@@ -14,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The store fails while clients write. One node is enough, and it copies its primary. */
 @Tag("long")
@@ -113,12 +113,12 @@ class BackupStoreIT {
         try (TestCluster cluster = TestCluster.start(folder, 1, settings)) {
             var client = new BackupClient(cluster.leader());
             JsonNode first = client.awaitStatus(status -> status.has("restorable"));
-            String id = first.at("/backups/0/id").asText();
+            String id = first.at("/backups/0/id").asString();
 
             client.awaitStatus(status -> status.has("restorable")
-                    && !status.path("backups").findValuesAsText("id").contains(id));
+                    && !status.path("backups").findValuesAsString("id").contains(id));
 
-            assertThat(location.resolve(first.path("archive").asText(), "base", id))
+            assertThat(location.resolve(first.path("archive").asString(), "base", id))
                     .doesNotExist();
         }
     }

@@ -2,8 +2,6 @@ package io.omnisql.node.cluster;
 
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
@@ -16,6 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Damages the files of a node's PostgreSQL, and has the node check them. */
 public final class Damage {
@@ -84,7 +84,7 @@ public final class Damage {
                 .atMost(TIMEOUT)
                 .until(
                         () -> new ObjectMapper().readTree(node.get("/admin/v1/verify")),
-                        report -> !report.path("state").asText().equals("running"));
+                        report -> !report.path("state").asString().equals("running"));
     }
 
     /** Returns how often the node has logged damage, in all its runs. */

@@ -5,7 +5,6 @@ import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.node.replication.role.Discard;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A node finds damage in its files, passes it to no other node, and replaces its copy unless it is the last one. */
 @Tag("long")
@@ -97,21 +97,22 @@ class DamageIT {
                 cluster.running().stream().map(ReplicationSteps::new).toList();
         Files.write(Damage.file(odd, "empty"), Files.readAllBytes(Damage.file(odd, "item")));
 
-        assertThat(Damage.verify(odd).path("message").asText()).contains("this node has pages", "a majority lacks");
+        assertThat(Damage.verify(odd).path("message").asString()).contains("this node has pages", "a majority lacks");
         assertWithholds(odd);
         TestNode healthy = cluster.followers().getLast();
         for (TestNode node : List.of(leader, healthy)) {
-            assertThat(Damage.verify(node).path("message").asText()).contains("[" + odd.id() + "]", "a majority lacks");
+            assertThat(Damage.verify(node).path("message").asString())
+                    .contains("[" + odd.id() + "]", "a majority lacks");
             assertThat(node.get("/v1/status")).contains("copies_differ");
             assertThat(node.isReady()).isTrue();
         }
 
         assertThat(leader.queryPostgres("SELECT count(*) FROM empty")).containsExactly("0");
         cluster.execute("DROP TABLE empty");
-        assertThat(Damage.verify(leader).path("state").asText()).isEqualTo("intact");
+        assertThat(Damage.verify(leader).path("state").asString()).isEqualTo("intact");
         assertThat(leader.get("/v1/status")).doesNotContain("copies_differ");
         assertThat(steps).allSatisfy(ofNode -> assertThat(ofNode.names()).isEmpty());
-        assertThat(Damage.verify(odd).path("state").asText()).isEqualTo("intact");
+        assertThat(Damage.verify(odd).path("state").asString()).isEqualTo("intact");
         cluster.awaitReady(odd);
     }
 
@@ -133,7 +134,7 @@ class DamageIT {
         TestNode odd = cluster.followers().getFirst();
         List<TestNode> others = List.of(cluster.leader(), cluster.followers().getLast());
         Files.write(Damage.file(odd, "chosen"), Files.readAllBytes(Damage.file(odd, "item")));
-        assertThat(Damage.verify(cluster.leader()).path("message").asText()).contains("a majority lacks");
+        assertThat(Damage.verify(cluster.leader()).path("message").asString()).contains("a majority lacks");
         assertThat(odd.isReady()).isFalse();
 
         others.forEach(TestNode::kill);
@@ -173,7 +174,7 @@ class DamageIT {
         cluster.followers().getLast().kill();
         Damage.shorten(damaged, "item");
 
-        assertThat(Damage.verify(damaged).path("message").asText()).contains("the other members must run");
+        assertThat(Damage.verify(damaged).path("message").asString()).contains("the other members must run");
         assertThat(damaged.isReady()).isFalse();
         try (Connection client = damaged.connect("local")) {
             assertThat(TestCluster.query(client, COUNT)).containsExactly(Damage.ROWS);
@@ -199,19 +200,19 @@ class DamageIT {
         TestNode lacking = cluster.followers().getFirst();
         cluster.followers().getLast().kill();
         Damage.shorten(lacking, "item");
-        assertThat(Damage.verify(lacking).path("message").asText()).contains("the other members must run");
+        assertThat(Damage.verify(lacking).path("message").asString()).contains("the other members must run");
         long kept = Damage.timesLogged(witness, "No member has an intact copy");
 
         Damage.overwritePage(witness, "broken");
-        assertThat(Damage.verify(witness).path("state").asText()).isEqualTo("damaged");
+        assertThat(Damage.verify(witness).path("state").asString()).isEqualTo("damaged");
 
         assertThat(Damage.timesLogged(witness, "No member has an intact copy")).isGreaterThan(kept);
         try (Connection client = lacking.connect("local")) {
             assertThat(TestCluster.query(client, COUNT)).containsExactly(Damage.ROWS);
             TestCluster.execute(client, "DROP TABLE broken, item");
         }
-        assertThat(Damage.verify(witness).path("state").asText()).isEqualTo("intact");
-        assertThat(Damage.verify(lacking).path("state").asText()).isEqualTo("intact");
+        assertThat(Damage.verify(witness).path("state").asString()).isEqualTo("intact");
+        assertThat(Damage.verify(lacking).path("state").asString()).isEqualTo("intact");
     }
 
     @Test
@@ -224,7 +225,7 @@ class DamageIT {
             // The leader's pages have all hint bits, so a read at the next primary puts none of them into the WAL.
             Files.write(Damage.file(odd, "empty"), Files.readAllBytes(Damage.file(healthy, "item")));
 
-            assertThat(Damage.verify(healthy).path("message").asText()).contains("half of the members lack");
+            assertThat(Damage.verify(healthy).path("message").asString()).contains("half of the members lack");
 
             two.awaitReady(two.awaitLeaderOtherThan(healthy.id()));
             Awaitility.await()
@@ -256,7 +257,7 @@ class DamageIT {
         Damage.tear(file.resolveSibling(file.getFileName() + "_fsm"));
         long taken = Damage.timesLogged(leader, "Snapshot taken");
 
-        assertThat(Damage.verify(leader).path("state").asText()).isEqualTo("intact");
+        assertThat(Damage.verify(leader).path("state").asString()).isEqualTo("intact");
         assertThat(leader.order("/admin/v1/snapshot", "{}").statusCode()).isEqualTo(200);
 
         Awaitility.await().atMost(TIMEOUT).until(() -> Damage.timesLogged(leader, "Snapshot taken") > taken);
@@ -367,7 +368,7 @@ class DamageIT {
 
         assertThat(Damage.verify(cluster.followers().getFirst())
                         .at("/findings/0/kind")
-                        .asText())
+                        .asString())
                 .isEqualTo("INVALID_PAGE");
 
         Awaitility.await("the requests for a snapshot have revealed the damage of the others")
@@ -380,7 +381,7 @@ class DamageIT {
                 .untilAsserted(() -> cluster.execute("DROP TABLE IF EXISTS item"));
         assertThat(steps.names()).doesNotContain("snapshot-installed");
 
-        assertThat(Damage.verify(cluster.leader()).path("state").asText()).isEqualTo("intact");
+        assertThat(Damage.verify(cluster.leader()).path("state").asString()).isEqualTo("intact");
         Awaitility.await("the others replace their copies")
                 .atMost(TIMEOUT)
                 .until(() -> cluster.running().stream()
@@ -403,7 +404,7 @@ class DamageIT {
             do {
                 for (TestNode node : cluster.running()) {
                     JsonNode result = Damage.verify(node);
-                    assertThat(result.path("state").asText()).as("%s", result).isEqualTo("intact");
+                    assertThat(result.path("state").asString()).as("%s", result).isEqualTo("intact");
                 }
             } while (!load.isDone());
             load.get();

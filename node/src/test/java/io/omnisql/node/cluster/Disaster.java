@@ -5,8 +5,6 @@ import static io.omnisql.testkit.TestCluster.execute;
 import static io.omnisql.testkit.TestCluster.query;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.testkit.Folders;
 import io.omnisql.testkit.TestCluster;
@@ -20,6 +18,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The history of a cluster with backups: under load its leader is killed, a wrong DELETE runs, and later all its disks are lost. One
@@ -87,7 +87,7 @@ final class Disaster {
         await("the archive reaches " + written)
                 .atMost(TIMEOUT)
                 .until(() ->
-                        WalPosition.parse(backups(leader).at("/wal/archivedLsn").asText("0/0"))
+                        WalPosition.parse(backups(leader).at("/wal/archivedLsn").asString("0/0"))
                                         .compareTo(written)
                                 >= 0);
     }

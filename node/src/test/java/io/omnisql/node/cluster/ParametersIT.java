@@ -193,6 +193,6 @@ class ParametersIT {
             execute(client, write);
             assertThat(query(client, "TABLE kept")).containsExactly("7");
         }
-        assertThat(Damage.verify(leader).path("state").asText()).isEqualTo("intact");
+        assertThat(Damage.verify(leader).path("state").asString()).isEqualTo("intact");
     }
 }

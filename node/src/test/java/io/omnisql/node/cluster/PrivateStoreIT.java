@@ -56,7 +56,7 @@ class PrivateStoreIT {
             var client = new BackupClient(cluster.leader());
             client.awaitRestorable();
             cluster.execute("CREATE TABLE noise AS SELECT gen_random_uuid() AS id FROM generate_series(1, 400000)");
-            assertThat(client.awaitEnd(client.post("", "{}")).path("state").asText())
+            assertThat(client.awaitEnd(client.post("", "{}")).path("state").asString())
                     .isEqualTo("succeeded");
             cluster.execute("INSERT INTO noise VALUES (gen_random_uuid())");
             client.awaitRestorable();

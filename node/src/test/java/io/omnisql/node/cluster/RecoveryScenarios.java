@@ -289,7 +289,7 @@ final class RecoveryScenarios implements AutoCloseable {
         // So an interrupted DROP DATABASE leaves it.
         leader.executeInPostgres("UPDATE pg_database SET datconnlimit = -2 WHERE datname = 'invalid'");
         return () -> {
-            assertThat(Damage.verify(follower).path("state").asText()).isEqualTo("intact");
+            assertThat(Damage.verify(follower).path("state").asString()).isEqualTo("intact");
             cluster.execute("DROP DATABASE invalid");
         };
     }

@@ -73,14 +73,14 @@ class SingleNodeIT {
         Damage.createTable(cluster, "lost");
         Files.delete(Damage.file(node, "lost"));
 
-        assertThat(Damage.verify(node).at("/findings/0/kind").asText()).isEqualTo("MISSING_FILE");
+        assertThat(Damage.verify(node).at("/findings/0/kind").asString()).isEqualTo("MISSING_FILE");
         node.kill();
         cluster.recover();
 
         assertThat(node.get("/q/metrics")).contains("omnisql_copy_damaged 1.0");
         assertThat(node.order("/admin/v1/snapshot", "{}").body()).contains("damaged copy");
         cluster.execute("DROP TABLE lost");
-        assertThat(Damage.verify(node).path("state").asText()).isEqualTo("intact");
+        assertThat(Damage.verify(node).path("state").asString()).isEqualTo("intact");
         assertThat(node.get("/q/metrics")).contains("omnisql_copy_damaged 0.0");
     }
 

@@ -1,6 +1,5 @@
 package io.omnisql.node.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.testkit.FreePorts;
 import io.omnisql.testkit.monitoring.Dashboard;
 import io.omnisql.testkit.monitoring.Prometheus;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** A Grafana with the data source and the dashboard of Docker Compose. It asks no other host. */
 final class Grafana implements AutoCloseable {

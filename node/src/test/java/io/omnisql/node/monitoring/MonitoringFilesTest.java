@@ -2,7 +2,6 @@ package io.omnisql.node.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.testkit.monitoring.AlertRules;
 import io.omnisql.testkit.monitoring.Dashboard;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Keeps the alert rules, their sections in the manual and their tests in step, and checks the structure of the dashboards. */
 class MonitoringFilesTest {
@@ -40,10 +40,10 @@ class MonitoringFilesTest {
         List<String> rows = alerts.rules().stream()
                 .map(rule -> "| [%s](%s) | %s | %s |"
                         .formatted(
-                                rule.get("alert").asText(),
+                                rule.get("alert").asString(),
                                 anchor(rule),
-                                rule.at("/labels/severity").asText(),
-                                rule.get("for").asText()))
+                                rule.at("/labels/severity").asString(),
+                                rule.get("for").asString()))
                 .toList();
 
         assertThat(manual.lines().filter(line -> line.startsWith("| [OmniSql"))).containsExactlyElementsOf(rows);
@@ -53,7 +53,7 @@ class MonitoringFilesTest {
     void eachAlertLinksToItsSection() {
         assertThat(alerts.rules())
                 .allSatisfy(rule ->
-                        assertThat(rule.at("/annotations/runbook").asText()).isEqualTo(MANUAL + anchor(rule)));
+                        assertThat(rule.at("/annotations/runbook").asString()).isEqualTo(MANUAL + anchor(rule)));
     }
 
     @Test
@@ -73,7 +73,7 @@ class MonitoringFilesTest {
     void dashboardSelectsTheChosenClusterInEveryMetric(String job) throws IOException {
         var dashboard = Dashboard.of(job);
 
-        assertThat(dashboard.definition().findValuesAsText("expr"))
+        assertThat(dashboard.definition().findValuesAsString("expr"))
                 .flatMap(expression -> matches("\\b((?:omnisql_\\w+|jvm_\\w+|up)\\b(?:\\{[^}]*})?)", expression))
                 .isNotEmpty()
                 .allSatisfy(selector -> assertThat(selector)
@@ -87,7 +87,7 @@ class MonitoringFilesTest {
     @MethodSource("jobs")
     void dashboardUsesOnlyTheChosenDataSource(String job) throws IOException {
         assertThat(Dashboard.of(job).definition().findValues("datasource"))
-                .extracting(source -> source.get("uid").asText())
+                .extracting(source -> source.get("uid").asString())
                 .containsOnly("${datasource}");
     }
 
@@ -115,7 +115,7 @@ class MonitoringFilesTest {
     }
 
     private static String anchor(JsonNode rule) {
-        return "#" + rule.get("alert").asText().toLowerCase(Locale.ROOT);
+        return "#" + rule.get("alert").asString().toLowerCase(Locale.ROOT);
     }
 
     private static List<String> matches(String pattern, String text) {

@@ -3,13 +3,12 @@ package io.omnisql.node.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.vertx.core.Promise;
+import io.quarkus.runtime.configuration.DurationConverter;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
-import io.vertx.core.impl.VertxInternal;
+import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -41,13 +40,15 @@ class HostsFileTest {
         try (var reader = Files.newBufferedReader(Path.of("src/main/resources/application.properties"))) {
             settings.load(reader);
         }
-        return Integer.parseInt(settings.getProperty("quarkus.vertx.resolver.host-refresh-period", "0"));
+        return (int)
+                DurationConverter.parseDuration(settings.getProperty("quarkus.vertx.resolver.host-refresh-period", "0"))
+                        .toMillis();
     }
 
     private static String address(Vertx vertx) throws Exception {
-        Promise<InetAddress> found = Promise.promise();
-        ((VertxInternal) vertx).resolveAddress("member.test", found);
-        return found.future()
+        return ((VertxInternal) vertx)
+                .nameResolver()
+                .resolve("member.test")
                 .toCompletionStage()
                 .toCompletableFuture()
                 .get(1, TimeUnit.MINUTES)

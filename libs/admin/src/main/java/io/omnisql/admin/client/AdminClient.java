@@ -1,6 +1,5 @@
 package io.omnisql.admin.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.DrainRequest;
 import io.omnisql.admin.DrainState;
@@ -29,6 +28,8 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Calls the management port of one node. A call blocks: a read for up to 10 seconds, a change for up to 10 minutes. It throws
@@ -225,7 +226,7 @@ public final class AdminClient {
     private <T> T convert(JsonNode answer, Function<JsonNode, T> reader) {
         try {
             return reader.apply(answer);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | JacksonException e) {
             throw translation.apply(new AdminException.Unreadable(e));
         }
     }

@@ -30,7 +30,7 @@ public abstract sealed class AdminException extends RuntimeException {
     public static final class Unreadable extends AdminException {
         private static final long serialVersionUID = 1;
 
-        Unreadable(IllegalArgumentException cause) {
+        Unreadable(RuntimeException cause) {
             super("The answer has an unknown form: " + cause.getMessage(), cause);
         }
     }
@@ -82,7 +82,7 @@ public abstract sealed class AdminException extends RuntimeException {
 
         private static Optional<String> error(String body, String field) {
             return Json.parse(body)
-                    .map(answer -> answer.path("error").path(field).textValue());
+                    .map(answer -> answer.path("error").path(field).stringValue(null));
         }
     }
 }

@@ -2,26 +2,26 @@ package io.omnisql.admin.client;
 
 import static com.fasterxml.jackson.annotation.JsonSetter.Value.forValueNulls;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.InjectableValues;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.InjectableValues;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads and writes JSON. Parsing does not load Jackson's data binding, with which {@code omnisql status} needs a third more time. */
 public final class Json {
@@ -31,17 +31,16 @@ public final class Json {
     /** Loaded by the first write. */
     private static final class Binding {
         static final ObjectMapper MAPPER = JsonMapper.builder()
-                .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+                .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(Visibility.NONE))
                 .build();
     }
 
     /** Loaded by the first {@link #bind}. */
     private static final class Records {
         static final ObjectMapper MAPPER = JsonMapper.builder()
-                .addModule(new JavaTimeModule())
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .withConfigOverride(String.class, texts -> texts.setSetterInfo(forValueNulls(Nulls.AS_EMPTY)))
-                .withConfigOverride(List.class, lists -> lists.setSetterInfo(forValueNulls(Nulls.AS_EMPTY)))
+                .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                .withConfigOverride(String.class, texts -> texts.setNullHandling(forValueNulls(Nulls.AS_EMPTY)))
+                .withConfigOverride(List.class, lists -> lists.setNullHandling(forValueNulls(Nulls.AS_EMPTY)))
                 .build();
     }
 
@@ -54,10 +53,10 @@ public final class Json {
 
     /** Parses a text; empty if it is not exactly one JSON value, or has more than 1,000 levels. */
     public static Optional<JsonNode> parse(String text) {
-        try (JsonParser parser = PARSERS.createParser(text)) {
+        try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), text)) {
             JsonNode value = value(parser, parser.nextToken());
             return parser.nextToken() == null ? Optional.of(value) : Optional.empty();
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return Optional.empty();
         }
     }
@@ -74,7 +73,7 @@ public final class Json {
             return Records.MAPPER
                     .reader(new InjectableValues.Std().addValue(JsonNode.class, answer))
                     .treeToValue(answer, type);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException(e.getOriginalMessage(), e);
         }
     }
@@ -89,27 +88,27 @@ public final class Json {
         return Binding.MAPPER.valueToTree(value).toString();
     }
 
-    private static JsonNode value(JsonParser parser, @Nullable JsonToken first) throws IOException {
+    private static JsonNode value(JsonParser parser, @Nullable JsonToken first) {
         return switch (Objects.requireNonNullElse(first, JsonToken.NOT_AVAILABLE)) {
             case START_OBJECT -> fields(parser);
             case START_ARRAY -> elements(parser);
-            case VALUE_STRING -> NODES.textNode(parser.getText());
+            case VALUE_STRING -> NODES.stringNode(parser.getString());
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser);
             case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
             case VALUE_NULL -> NODES.nullNode();
-            default -> throw new IOException("a value is missing");
+            default -> throw new StreamReadException(parser, "a value is missing");
         };
     }
 
-    private static JsonNode fields(JsonParser parser) throws IOException {
+    private static JsonNode fields(JsonParser parser) {
         ObjectNode object = object();
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
             object.set(name, value(parser, parser.nextToken()));
         }
         return object;
     }
 
-    private static JsonNode elements(JsonParser parser) throws IOException {
+    private static JsonNode elements(JsonParser parser) {
         ArrayNode array = NODES.arrayNode();
         for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
             array.add(value(parser, token));
@@ -117,7 +116,7 @@ public final class Json {
         return array;
     }
 
-    private static JsonNode number(JsonParser parser) throws IOException {
+    private static JsonNode number(JsonParser parser) {
         return switch (parser.getNumberType()) {
             case INT -> NODES.numberNode(parser.getIntValue());
             case LONG -> NODES.numberNode(parser.getLongValue());

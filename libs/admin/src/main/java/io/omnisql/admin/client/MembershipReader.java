@@ -1,11 +1,11 @@
 package io.omnisql.admin.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.Member;
 import io.omnisql.admin.MembershipView;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads the membership from a node's answer. It ignores unknown fields; a missing number or flag is 0 or false. The methods throw
@@ -60,8 +60,8 @@ final class MembershipReader {
     }
 
     private static String text(JsonNode object, String field) {
-        check(object.path(field).isTextual(), field);
-        return object.path(field).asText();
+        check(object.path(field).isString(), field);
+        return object.path(field).asString();
     }
 
     private static @Nullable Long id(JsonNode object, String field) {
@@ -71,17 +71,17 @@ final class MembershipReader {
     private static long number(JsonNode object, String field) {
         JsonNode value = object.path(field);
         check(!object.hasNonNull(field) || value.isInt() || value.isLong(), field);
-        return value.longValue();
+        return value.asLong();
     }
 
     private static int smallNumber(JsonNode object, String field) {
         check(!object.hasNonNull(field) || object.path(field).isInt(), field);
-        return object.path(field).intValue();
+        return object.path(field).asInt();
     }
 
     private static boolean flag(JsonNode object, String field) {
         check(!object.hasNonNull(field) || object.path(field).isBoolean(), field);
-        return object.path(field).booleanValue();
+        return object.path(field).asBoolean();
     }
 
     private static void check(boolean holds, String field) {

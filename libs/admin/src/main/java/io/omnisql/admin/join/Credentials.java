@@ -1,7 +1,8 @@
 package io.omnisql.admin.join;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The secrets that all machines of a cluster share. The certificate authority and its key are in PEM.
@@ -16,17 +17,17 @@ public record Credentials(
         String adminToken,
         String password,
         List<String> sharedSettings) {
-    /** Reads a member's answer. Throws {@link IllegalArgumentException} if a field is missing. */
+    /** Reads a member's answer. Throws {@link JacksonException} if a field is missing. */
     public static Credentials of(JsonNode answer) {
         return new Credentials(
-                answer.required("authority").asText(),
-                answer.required("authorityKey").asText(),
-                answer.required("peerSecret").asText(),
-                answer.required("adminToken").asText(),
-                answer.required("password").asText(),
+                answer.required("authority").asString(),
+                answer.required("authorityKey").asString(),
+                answer.required("peerSecret").asString(),
+                answer.required("adminToken").asString(),
+                answer.required("password").asString(),
                 answer.path("sharedSettings")
                         .valueStream()
-                        .map(JsonNode::asText)
+                        .map(JsonNode::asString)
                         .toList());
     }
 

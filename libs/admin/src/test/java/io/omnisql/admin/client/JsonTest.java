@@ -2,7 +2,6 @@ package io.omnisql.admin.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.omnisql.admin.DatabaseRequest;
 import io.omnisql.admin.RoleRequest;
 import io.omnisql.admin.SchemaRequest;
@@ -11,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 class JsonTest {
     @ParameterizedTest

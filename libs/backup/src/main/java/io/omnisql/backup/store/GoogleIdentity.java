@@ -1,8 +1,5 @@
 package io.omnisql.backup.store;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -13,6 +10,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The access token of a pod on GKE or of a machine on Compute Engine. OpenDAL would fetch one for each {@link OpenDalClient}, which is several
@@ -63,12 +63,12 @@ final class GoogleIdentity {
             return;
         }
         JsonNode answer = fetch();
-        String fetched = answer.path("access_token").asText("");
+        String fetched = answer.path("access_token").asString("");
         if (fetched.isEmpty()) {
             throw Failures.of(settings, ACTION, "its answer has no token");
         }
         renewalNanos = now
-                + TimeUnit.SECONDS.toNanos(Math.clamp(answer.path("expires_in").asLong() / 2, 0, REUSE_SECONDS_MAX));
+                + TimeUnit.SECONDS.toNanos(Math.clamp(answer.path("expires_in").asLong(0) / 2, 0, REUSE_SECONDS_MAX));
         if (!fetched.equals(token)) {
             token = fetched;
             onChange.run();
@@ -87,11 +87,11 @@ final class GoogleIdentity {
             status = request.getResponseCode();
             if (status == HttpURLConnection.HTTP_OK) {
                 try (InputStream in = request.getInputStream()) {
-                    return new ObjectMapper().readTree(in.readNBytes(ANSWER_BYTES_MAX));
+                    return JsonMapper.shared().readTree(in.readNBytes(ANSWER_BYTES_MAX));
                 }
             }
             request.disconnect();
-        } catch (JsonProcessingException _) { // Its message may quote the token.
+        } catch (JacksonException _) { // Its message may quote the token.
             throw Failures.of(settings, ACTION, "its answer is not JSON");
         } catch (IOException | IllegalArgumentException e) {
             throw Failures.of(settings, ACTION, StoreException.Kind.UNREACHABLE, e.toString());

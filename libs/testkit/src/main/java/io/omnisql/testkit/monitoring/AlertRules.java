@@ -1,11 +1,11 @@
 package io.omnisql.testkit.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The alert rules that users get. */
 public final class AlertRules {
@@ -43,7 +43,7 @@ public final class AlertRules {
 
     /** Their names, in order. */
     public List<String> names() {
-        return document.findValuesAsText("alert");
+        return document.findValuesAsString("alert");
     }
 
     /** Writes a copy in which minutes have become seconds. Of the thresholds only those for the lag and the ages are lower. */
@@ -51,7 +51,7 @@ public final class AlertRules {
         JsonNode copy = document.deepCopy();
         for (JsonNode rule : copy.findParents("alert")) {
             String expression = rule.get("expr")
-                    .asText()
+                    .asString()
                     .replace("[6h]", "[12s]") // A single event must stay visible on a busy machine.
                     .replaceAll("\\[\\d+[mh]]", "[5s]")
                     .replace("> 500000000", "> " + TRANSACTION_AGE_MAX)

@@ -1,10 +1,10 @@
 package io.omnisql.testkit.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The definition of a Grafana dashboard. */
 public record Dashboard(JsonNode definition) {
@@ -27,8 +27,8 @@ public record Dashboard(JsonNode definition) {
     /** The queries of all panels, with the choice "All" for each variable. */
     public List<Query> queries() {
         return panels().stream()
-                .flatMap(panel -> panel.findValuesAsText("expr").stream()
-                        .map(expression -> new Query(panel.get("title").asText(), interpolated(expression))))
+                .flatMap(panel -> panel.findValuesAsString("expr").stream()
+                        .map(expression -> new Query(panel.get("title").asString(), interpolated(expression))))
                 .toList();
     }
 
@@ -36,8 +36,8 @@ public record Dashboard(JsonNode definition) {
         String result = expression.replace("$__rate_interval", "15s");
         for (JsonNode variable : definition.findParents("allValue")) {
             result = result.replace(
-                    "$" + variable.get("name").asText(),
-                    variable.get("allValue").asText());
+                    "$" + variable.get("name").asString(),
+                    variable.get("allValue").asString());
         }
         return result;
     }

@@ -2,10 +2,6 @@ package io.omnisql.testkit.monitoring;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.omnisql.testkit.FreePorts;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestNode;
@@ -18,6 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** A Prometheus with the settings of Docker Compose, which reads its targets every second and has the shortened alert rules. */
 public final class Prometheus implements AutoCloseable {
@@ -67,8 +67,8 @@ public final class Prometheus implements AutoCloseable {
         ((ObjectNode) settings.get("global")).put("scrape_interval", "1s").put("evaluation_interval", "500ms");
         var model = (ObjectNode) settings.at("/scrape_configs/0");
         ArrayNode all = settings.putArray("scrape_configs");
-        jobs.forEach((job, ports) ->
-                all.add(model.deepCopy().put("job_name", job).<JsonNode>set("static_configs", targets(ports))));
+        jobs.forEach(
+                (job, ports) -> all.add(model.deepCopy().put("job_name", job).set("static_configs", targets(ports))));
         return settings;
     }
 
@@ -102,10 +102,10 @@ public final class Prometheus implements AutoCloseable {
                 .at("/data/alerts")
                 .valueStream()
                 .map(alert -> new Alert(
-                        alert.at("/labels/alertname").asText(),
-                        alert.at("/labels/instance").asText(),
-                        alert.get("state").asText().equals("firing"),
-                        alert.at("/annotations/summary").asText()))
+                        alert.at("/labels/alertname").asString(),
+                        alert.at("/labels/instance").asString(),
+                        alert.get("state").asString().equals("firing"),
+                        alert.at("/annotations/summary").asString()))
                 .toList();
     }
 
@@ -119,7 +119,7 @@ public final class Prometheus implements AutoCloseable {
 
     /** The errors of the last evaluation. A rule with an error never fires. */
     public List<String> ruleErrors() throws IOException, InterruptedException {
-        return server.get("/api/v1/rules").findValuesAsText("lastError");
+        return server.get("/api/v1/rules").findValuesAsString("lastError");
     }
 
     /** The current values of a query, without those that are not a number. */

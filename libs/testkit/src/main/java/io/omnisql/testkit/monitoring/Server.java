@@ -3,8 +3,6 @@ package io.omnisql.testkit.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -14,6 +12,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A process that answers HTTP requests with JSON on the loopback address. */
 public final class Server implements AutoCloseable {

@@ -2,9 +2,6 @@ package io.omnisql.node.api.admin;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.DatabaseRequest;
 import io.omnisql.admin.DrainRequest;
@@ -47,6 +44,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.exc.ValueInstantiationException;
 
 /** The admin API, with JSON and one path per operation. It is on the management port, because clients can reach the other one. */
 @Singleton
@@ -221,13 +221,16 @@ public class AdminRoutes {
     private static Reply carryOut(Open api, Order order, byte[] body) {
         try {
             return order.carryOut(api, body);
-        } catch (ValueInstantiationException refused) { // Thrown by the record's constructor, with a clear message.
-            return incomplete(Objects.requireNonNullElse(refused.getCause(), refused));
-        } catch (UnrecognizedPropertyException unknown) {
-            return Reply.badRequest("unknown: " + unknown.getPropertyName());
-        } catch (JsonProcessingException malformed) {
-            return Reply.badRequest(JsonProblem.of(malformed));
-        } catch (IOException | NullPointerException | IllegalArgumentException incomplete) {
+        } catch (IOException unread) {
+            return switch (unread.getCause()) {
+                // Thrown by the record's constructor, with a clear message.
+                case ValueInstantiationException refused ->
+                    incomplete(Objects.requireNonNullElse(refused.getCause(), refused));
+                case UnrecognizedPropertyException unknown -> Reply.badRequest("unknown: " + unknown.getPropertyName());
+                case JacksonException malformed -> Reply.badRequest(JsonProblem.of(malformed));
+                case null, default -> incomplete(unread);
+            };
+        } catch (NullPointerException | IllegalArgumentException incomplete) {
             return incomplete(incomplete);
         } catch (RuntimeException e) {
             LOG.error("A request to the admin API failed", e);

@@ -4,8 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.omnisql.node.gateway.RemoteCluster;
 import io.omnisql.node.session.PgServer;
-import org.eclipse.microprofile.health.HealthCheckResponse;
-import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
+import java.util.Map;
 
 /** The sources of a gateway's health and metrics. */
 public record GatewayFacts(RemoteCluster cluster, PgServer sqlServer) {
@@ -23,18 +22,18 @@ public record GatewayFacts(RemoteCluster cluster, PgServer sqlServer) {
         sqlServer.setListener(new RequestMetrics(registry));
     }
 
-    HealthCheckResponse readiness(HealthCheckResponseBuilder response, boolean isDraining) {
+    /** Adds the reasons to {@code data}. */
+    boolean isReady(Map<String, Object> data, boolean isDraining) {
         boolean reachesLeader = cluster.isReady();
         if (!reachesLeader) {
-            response.withData(
+            data.put(
                     "problem",
                     ("the gateway reaches no leader with a majority. " + String.join("; ", cluster.problems()))
                             .strip());
         }
-        return response.withData("gateway", true)
-                .withData("members", cluster.connectedMembers())
-                .withData("draining", isDraining)
-                .status(reachesLeader && sqlServer.isOpen() && !isDraining)
-                .build();
+        data.put("gateway", true);
+        data.put("members", cluster.connectedMembers());
+        data.put("draining", isDraining);
+        return reachesLeader && sqlServer.isOpen() && !isDraining;
     }
 }

@@ -5,80 +5,71 @@ import io.omnisql.node.cluster.transport.PeerTransport;
 import io.omnisql.node.replication.Activity;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
-import jakarta.enterprise.inject.Produces;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.eclipse.microprofile.health.HealthCheck;
-import org.eclipse.microprofile.health.HealthCheckResponse;
-import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
-import org.eclipse.microprofile.health.Liveness;
-import org.eclipse.microprofile.health.Readiness;
 
 /** The health checks of the node. */
-@Singleton
-public class NodeHealth {
+final class NodeHealth {
     private static final String NO_LEADER = "the member reaches no leader with a majority";
 
     private final NodeView view;
 
-    @Inject
     NodeHealth(NodeView view) {
         this.view = view;
     }
 
     /** Fails only when the replica thread has ended. A restart of the process brings back neither a quorum nor PostgreSQL. */
-    @Produces
-    @Liveness
-    HealthCheck liveness() {
-        return () -> HealthCheckResponse.named("replica")
-                .status(view.get()
-                        .filter(watched -> watched.facts().loop().hasEnded())
-                        .isEmpty())
-                .build();
+    Health.Check liveness() {
+        boolean hasEnded =
+                view.get().filter(watched -> watched.facts().loop().hasEnded()).isPresent();
+        return Health.Check.of("replica", !hasEnded, Map.of());
     }
 
     /**
      * Whether clients should be sent to this node. A member without a leader cannot know whether the others have one, so it is not ready
      * either. It still answers local reads, and {@code waitsForLeader} says that it lacks nothing else.
      */
-    @Produces
-    @Readiness
-    HealthCheck readiness() {
-        return () -> view.get()
-                .map(this::report)
-                .or(() -> view.gateway().map(gateway -> gateway.readiness(withWarnings(), view.isDraining())))
-                .orElseGet(this::notStarted);
+    Health.Check readiness() {
+        Map<String, Object> data = new LinkedHashMap<>();
+        addWarnings(data);
+        boolean isReady = view.get()
+                .map(watched -> isMemberReady(watched, data))
+                .or(() -> view.gateway().map(gateway -> gateway.isReady(data, view.isDraining())))
+                .orElseGet(() -> isStandbyReady(data));
+        return Health.Check.of("node", isReady, data);
     }
 
     /** The data of a check cannot be a list, so each warning is a line. A warning leaves the node ready. */
-    private HealthCheckResponseBuilder withWarnings() {
-        var response = HealthCheckResponse.named("node");
+    private void addWarnings(Map<String, Object> data) {
         String lines = view.warnings().current().stream()
                 .map(warning -> warning.kind() + ": " + warning.message())
                 .collect(Collectors.joining("\n"));
-        return lines.isEmpty() ? response : response.withData("warnings", lines);
+        if (!lines.isEmpty()) {
+            data.put("warnings", lines);
+        }
     }
 
-    private HealthCheckResponse notStarted() {
-        var response = withWarnings().down().withData("started", false);
-        view.startProblem().ifPresent(reason -> response.withData("problem", reason));
-        view.standby().ifPresent(standby -> {
-            StandbyProgress progress = standby.progress();
-            Optional.ofNullable(progress.lagSeconds()).ifPresent(lag -> response.withData("lagSeconds", lag));
-            response.withData("promotion", progress.promotion().name().toLowerCase(Locale.ROOT))
-                    .withData("diskSizeBytes", standby.diskSizeBytes())
-                    .withData("diskFreeBytes", standby.diskFreeBytes())
-                    .status(standby.answersReads() && !view.isDraining());
-        });
-        return response.build();
+    /** A node that has not started can be ready only as a standby cluster. */
+    private boolean isStandbyReady(Map<String, Object> data) {
+        data.put("started", false);
+        view.startProblem().ifPresent(reason -> data.put("problem", reason));
+        var standby = view.standby().orElse(null);
+        if (standby == null) {
+            return false;
+        }
+        StandbyProgress progress = standby.progress();
+        Optional.ofNullable(progress.lagSeconds()).ifPresent(lag -> data.put("lagSeconds", lag));
+        data.put("promotion", progress.promotion().name().toLowerCase(Locale.ROOT));
+        data.put("diskSizeBytes", standby.diskSizeBytes());
+        data.put("diskFreeBytes", standby.diskFreeBytes());
+        return standby.answersReads() && !view.isDraining();
     }
 
-    private HealthCheckResponse report(NodeView.Watched watched) {
-        var response = withWarnings();
+    private boolean isMemberReady(NodeView.Watched watched, Map<String, Object> data) {
         boolean draining = view.isDraining();
         NodeFacts facts = watched.facts();
         Status status = facts.status();
@@ -96,23 +87,23 @@ public class NodeHealth {
         boolean waitsForPeers = postgres && member && !hasContact(watched, status);
         boolean serves = postgres && sqlPort && caughtUp && !waitsForPeers && !waits && (member || reader) && !draining;
         boolean waitsForLeader = serves && facts.replicator().lacksLeader();
-        (waitsForLeader ? Optional.of(NO_LEADER) : problem).ifPresent(reason -> response.withData("problem", reason));
-        return response.withData("postgres", postgres)
-                .withData("member", member)
-                .withData("reader", reader)
-                .withData("draining", draining)
-                .withData("sqlPort", sqlPort)
-                .withData("caughtUp", caughtUp)
-                .withData("waitsForPeers", waitsForPeers)
-                .withData("waitsForLeader", waitsForLeader)
-                .withData("waitsForSnapshot", waits)
-                .withData("activity", StatusReport.text(activity))
-                .withData("overloaded", facts.loop().isOverloaded())
-                .withData("recentElections", facts.loop().elections().recent())
-                .withData("diskSizeBytes", facts.watch().files().totalBytes())
-                .withData("diskFreeBytes", facts.watch().files().usableBytes())
-                .status(serves && !waitsForLeader)
-                .build();
+        (waitsForLeader ? Optional.of(NO_LEADER) : problem).ifPresent(reason -> data.put("problem", reason));
+
+        data.put("postgres", postgres);
+        data.put("member", member);
+        data.put("reader", reader);
+        data.put("draining", draining);
+        data.put("sqlPort", sqlPort);
+        data.put("caughtUp", caughtUp);
+        data.put("waitsForPeers", waitsForPeers);
+        data.put("waitsForLeader", waitsForLeader);
+        data.put("waitsForSnapshot", waits);
+        data.put("activity", StatusReport.text(activity));
+        data.put("overloaded", facts.loop().isOverloaded());
+        data.put("recentElections", facts.loop().elections().recent());
+        data.put("diskSizeBytes", facts.watch().files().totalBytes());
+        data.put("diskFreeBytes", facts.watch().files().usableBytes());
+        return serves && !waitsForLeader;
     }
 
     private static boolean hasContact(NodeView.Watched watched, Status status) {

@@ -1,9 +1,5 @@
 package io.omnisql.node.api.console;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.omnisql.node.api.http.BodyStream;
 import io.omnisql.node.api.http.JsonProblem;
 import io.omnisql.node.api.http.RequestBodies;
@@ -14,6 +10,11 @@ import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.time.Duration;
 import org.jboss.logging.Logger;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.exc.ValueInstantiationException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** One request of a browser, on a virtual thread of its own. Its body stays in the socket until it is read. */
 final class Call {
@@ -21,7 +22,7 @@ final class Call {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
     private static final String JSON_TYPE = "application/json";
     private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
 
     private final HttpServerRequest request;
@@ -96,7 +97,7 @@ final class Call {
         } catch (ValueInstantiationException refused) {
             Throwable cause = refused.getCause();
             throw CallRefusal.badRequest("missing or wrong: " + (cause == null ? "" : cause.getMessage()));
-        } catch (JsonProcessingException malformed) {
+        } catch (JacksonException malformed) {
             throw CallRefusal.badRequest(JsonProblem.of(malformed));
         }
     }
@@ -104,7 +105,11 @@ final class Call {
     /** Answers with this value as JSON. */
     void send(Object value) throws IOException {
         ResponseStream body = begin(JSON_TYPE);
-        JSON.writeValue(body, value);
+        try {
+            JSON.writeValue(body, value);
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        }
         body.end();
     }
 

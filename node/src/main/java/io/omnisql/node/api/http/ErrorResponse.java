@@ -4,11 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.omnisql.postgres.protocol.ErrorFields;
 import io.omnisql.postgres.protocol.SqlError;
-import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
 /** The response to a request that failed. */
-@Schema(description = "The request failed. The outcome says whether it had an effect.")
 record ErrorResponse(Outcome outcome, Problem error) implements ResponseBody {
     /** The field of an error that names a function in PostgreSQL's source code. The node's own errors do not have it. */
     private static final char ROUTINE = 'R';
@@ -35,22 +33,13 @@ record ErrorResponse(Outcome outcome, Problem error) implements ResponseBody {
     }
 
     /** What went wrong, in PostgreSQL's terms. */
-    @Schema(name = "Error", description = "An error with the fields of PostgreSQL.")
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record Problem(
-            @Schema(examples = "23505") String sqlstate,
+            String sqlstate,
             String message,
             @Nullable String detail,
             @Nullable String hint,
-
-            @Schema(description = "Position of the error in the statement, in characters from 1.") @Nullable
-            String position,
-
-            @Schema(description = "The constraint that was violated.") @Nullable
-            String constraint,
-
-            @Schema(description = "Index of the failed statement, from 0. Missing if no statement failed.")
-            @JsonProperty("statement_index")
-            @Nullable
-            Integer statementIndex) {}
+            @Nullable String position,
+            @Nullable String constraint,
+            @JsonProperty("statement_index") @Nullable Integer statementIndex) {}
 }

@@ -1,17 +1,16 @@
 package io.omnisql.node.api.http;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
 import io.omnisql.node.api.http.ResultTable.Rows;
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
 
 /** Writes rows as JSON arrays, and each value according to its type, without loss of precision. */
-final class RowsSerializer extends JsonSerializer<Rows> {
+final class RowsSerializer extends ValueSerializer<Rows> {
     @Override
-    public void serialize(Rows rows, JsonGenerator json, SerializerProvider provider) throws IOException {
+    public void serialize(Rows rows, JsonGenerator json, SerializationContext provider) {
         json.writeStartArray();
         for (List<@Nullable String> row : rows.values()) {
             json.writeStartArray();
@@ -23,7 +22,7 @@ final class RowsSerializer extends JsonSerializer<Rows> {
         json.writeEndArray();
     }
 
-    private static void value(int type, @Nullable String text, JsonGenerator json) throws IOException {
+    private static void value(int type, @Nullable String text, JsonGenerator json) {
         if (text == null) {
             json.writeNull();
             return;
@@ -42,7 +41,7 @@ final class RowsSerializer extends JsonSerializer<Rows> {
         }
     }
 
-    private static void number(String text, JsonGenerator json) throws IOException {
+    private static void number(String text, JsonGenerator json) {
         char last = text.isEmpty() ? ' ' : text.charAt(text.length() - 1);
         if (last >= '0' && last <= '9') {
             json.writeNumber(text);

@@ -1,15 +1,9 @@
 package io.omnisql.node.api.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.omnisql.node.api.client.SqlWithParameters;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.server.Names;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,6 +17,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Converts a request into a {@link SqlCall}. Refuses unknown fields, because a misspelt one could change what it does. */
 record SqlCallReader(Duration defaultTimeout) {
@@ -51,9 +49,7 @@ record SqlCallReader(Duration defaultTimeout) {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|min|m)");
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
     /** The headers that can replace fields of the body. */
@@ -84,10 +80,8 @@ record SqlCallReader(Duration defaultTimeout) {
                 throw RequestRefused.malformed("the body must be a JSON object");
             }
             return request;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw RequestRefused.malformed(JsonProblem.of(e));
-        } catch (IOException e) {
-            throw RequestRefused.malformed("the body cannot be read: " + e.getMessage());
         }
     }
 
@@ -216,15 +210,12 @@ record SqlCallReader(Duration defaultTimeout) {
     }
 
     private static String text(JsonNode value) {
-        if (value.isTextual()) {
-            return value.textValue();
-        }
         if (value.isBigDecimal()) {
             BigDecimal number = value.decimalValue();
             // Integer columns accept 1000 but not 1e3. However, 1e999999999 must not become a gigabyte of zeros.
             return Math.abs(number.scale()) <= PLAIN_SCALE_MAX ? number.toPlainString() : number.toString();
         }
-        return value.isValueNode() ? value.asText() : value.toString();
+        return value.isValueNode() ? value.asString() : value.toString();
     }
 
     /** Returns the text if PostgreSQL can store it unchanged. */

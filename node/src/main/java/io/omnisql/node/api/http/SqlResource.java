@@ -15,27 +15,10 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Duration;
-import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
-import org.eclipse.microprofile.openapi.annotations.enums.SecuritySchemeType;
-import org.eclipse.microprofile.openapi.annotations.media.Content;
-import org.eclipse.microprofile.openapi.annotations.media.Schema;
-import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
-import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
-import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
-import org.eclipse.microprofile.openapi.annotations.security.SecurityRequirement;
-import org.eclipse.microprofile.openapi.annotations.security.SecurityScheme;
-import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.jspecify.annotations.Nullable;
 
 /** SQL over HTTP. */
 @Path("/v1/sql")
-@Tag(name = "SQL")
-@SecurityScheme(
-        securitySchemeName = "role",
-        type = SecuritySchemeType.HTTP,
-        scheme = "basic",
-        description = "A role of the database and its password, as on the SQL port.")
 public class SqlResource {
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
@@ -58,70 +41,11 @@ public class SqlResource {
     @Consumes(MediaType.APPLICATION_JSON)
     @Produces(MediaType.APPLICATION_JSON)
     @RunOnVirtualThread
-    @SecurityRequirement(name = "role")
-    @Operation(
-            operationId = "executeSql",
-            summary = "Executes statements as one transaction",
-            description =
-                    "If any statement writes, the transaction runs on the leader, and the response follows when its commit is decided. "
-                            + "If all of them read, they run at the read level.")
-    @RequestBody(
-            required = true,
-            content = @Content(mediaType = "application/json", schema = @Schema(implementation = SqlRequest.class)))
-    @APIResponse(
-            responseCode = "200",
-            description = "All statements succeeded.",
-            content = @Content(schema = @Schema(implementation = SqlResponse.class)))
-    @APIResponse(
-            responseCode = "400",
-            description = "The request or a statement is wrong (most SQLSTATE classes: 22, 42, 0A, P0, 08P01).",
-            content = @Content(schema = @Schema(implementation = ErrorResponse.class)))
-    @APIResponse(
-            responseCode = "401",
-            description = "Unknown role, wrong password, or the role may not log in (28P01).",
-            content = @Content(schema = @Schema(implementation = ErrorResponse.class)))
-    @APIResponse(
-            responseCode = "403",
-            description = "The role lacks a privilege (42501).",
-            content = @Content(schema = @Schema(implementation = ErrorResponse.class)))
-    @APIResponse(
-            responseCode = "409",
-            description =
-                    "A constraint is violated (class 23), or the transaction conflicts with another one (class 40: try again).",
-            content = @Content(schema = @Schema(implementation = ErrorResponse.class)))
-    @APIResponse(
-            responseCode = "413",
-            description =
-                    "Request or result is too large (class 54). The outcome is done if the transaction had already committed.",
-            content = @Content(schema = @Schema(implementation = ErrorResponse.class)))
-    @APIResponse(
-            responseCode = "500",
-            description = "The node has an internal problem (classes 58, XX).",
-            content = @Content(schema = @Schema(implementation = ErrorResponse.class)))
-    @APIResponse(
-            responseCode = "503",
-            description = "No effect: no leader in time, too many requests, or the node starts (classes 08, 53, 57).",
-            content = @Content(schema = @Schema(implementation = ErrorResponse.class)))
-    @APIResponse(
-            responseCode = "504",
-            description =
-                    "The request did not end in time and had no effect (57014), or the outcome of a write is unknown (40003).",
-            content = @Content(schema = @Schema(implementation = ErrorResponse.class)))
     public Response execute(
-            @HeaderParam(HttpHeaders.AUTHORIZATION) @Parameter(hidden = true) @Nullable String authorization,
-            @HeaderParam("Idempotency-Key")
-                    @Parameter(
-                            description =
-                                    "Identifies a write. If the client repeats the write with the same key, at any node, it is "
-                                            + "executed only once and returns its first result. A key is valid for a day. Reads ignore it.",
-                            schema = @Schema(type = SchemaType.STRING, maxLength = SqlCallReader.KEY_CHARACTERS_MAX))
-                    @Nullable
-                    String idempotencyKey,
-            @HeaderParam("OmniSQL-Read-Level")
-                    @Parameter(description = "The same as read_level: local, leader or linearizable.")
-                    @Nullable
-                    String readLevel,
-            @HeaderParam(HttpHeaders.CONTENT_LENGTH) @Parameter(hidden = true) @Nullable Long length,
+            @HeaderParam(HttpHeaders.AUTHORIZATION) @Nullable String authorization,
+            @HeaderParam("Idempotency-Key") @Nullable String idempotencyKey,
+            @HeaderParam("OmniSQL-Read-Level") @Nullable String readLevel,
+            @HeaderParam(HttpHeaders.CONTENT_LENGTH) @Nullable Long length,
             @Context HttpServerRequest request) {
         SqlService running = service;
         try {

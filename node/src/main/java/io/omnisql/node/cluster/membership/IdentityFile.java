@@ -1,8 +1,5 @@
 package io.omnisql.node.cluster.membership;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.base.file.DurableFile;
 import io.omnisql.postgres.server.Folders;
@@ -14,6 +11,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The identity of this node in its data folder. A change is durable before anybody can see it. Thread-safe. */
 public final class IdentityFile {
@@ -82,11 +82,10 @@ public final class IdentityFile {
 
     /** Reads only this field, because another release may have others. */
     private static int format(Path file) throws IOException {
+        byte[] stored = Files.readAllBytes(file);
         try {
-            return Json.read(Files.readAllBytes(file), JsonNode.class)
-                    .required("walFormat")
-                    .asInt();
-        } catch (JsonProcessingException | IllegalArgumentException damaged) {
+            return Json.read(stored, JsonNode.class).required("walFormat").asInt();
+        } catch (IOException | JacksonException damaged) {
             throw new IOException(file + " cannot be read: " + damaged.getMessage(), damaged);
         }
     }
@@ -103,12 +102,13 @@ public final class IdentityFile {
 
     private static IdentityFile read(Path folder) throws IOException {
         Path file = folder.resolve(NAME);
+        byte[] stored = Files.readAllBytes(file);
         try {
-            ObjectNode fields = Json.read(Files.readAllBytes(file), ObjectNode.class);
+            ObjectNode fields = Json.read(stored, ObjectNode.class);
             boolean isSealed = fields.remove(SEAL) != null;
             return new IdentityFile(folder, Json.read(Json.write(fields), NodeIdentity.class), isSealed);
-        } catch (JsonProcessingException damaged) {
-            throw new IOException(file + " cannot be read: " + damaged.getOriginalMessage(), damaged);
+        } catch (IOException damaged) {
+            throw new IOException(file + " cannot be read: " + damaged.getMessage(), damaged);
         }
     }
 

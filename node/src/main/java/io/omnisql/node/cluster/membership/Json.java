@@ -1,43 +1,38 @@
 package io.omnisql.node.cluster.membership;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Converts the components of records to JSON and back, for files and peers. */
 public final class Json {
-    private static final ObjectMapper MAPPER =
-            JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
+    private static final ObjectMapper MAPPER = JsonMapper.builderWithJackson2Defaults()
+            .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(Visibility.NONE))
+            .build();
 
     private Json() {}
 
     /** Returns the value as JSON in UTF-8. */
     public static byte[] write(Object value) {
-        try {
-            return MAPPER.writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Every record must be convertible to JSON", e);
-        }
+        return MAPPER.writeValueAsBytes(value);
     }
 
     /** Like {@link #write}, but a character beyond the Basic Multilingual Plane is not written as two escapes. */
     public static byte[] writeUnescaped(Object value) {
-        try {
-            return MAPPER.writeValueAsString(value).getBytes(StandardCharsets.UTF_8);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Every record must be convertible to JSON", e);
-        }
+        return MAPPER.writeValueAsString(value).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Reads a record of {@code type} that {@link #write} has written. */
+    /** Reads a record of {@code type} that {@link #write} has written. If the bytes are none, the cause of the exception is Jackson's. */
     public static <T> T read(byte[] bytes, Class<T> type) throws IOException {
-        T value = MAPPER.readValue(bytes, type);
-        if (value == null) {
-            throw new IOException("the JSON is null instead of an object");
+        try {
+            return Optional.ofNullable(MAPPER.readValue(bytes, type))
+                    .orElseThrow(() -> new IOException("the JSON is null instead of an object"));
+        } catch (JacksonException e) {
+            throw new IOException(e.getOriginalMessage(), e);
         }
-        return value;
     }
 }

@@ -3,6 +3,7 @@ package io.omnisql.node.cluster.transport;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -73,9 +74,8 @@ final class Calls {
     }
 
     /** The result shares the payload, which may be large. */
-    @SuppressWarnings("deprecation") // Vert.x 4 has no other way to a buffer without a copy.
     static Buffer encodeAnswer(long id, byte[] payload) {
-        return Buffer.buffer(Unpooled.wrappedBuffer(
+        return BufferInternal.buffer(Unpooled.wrappedBuffer(
                 ByteBuffer.allocate(Long.BYTES).putLong(id).array(), payload));
     }
 

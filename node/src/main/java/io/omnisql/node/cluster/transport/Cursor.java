@@ -1,6 +1,7 @@
 package io.omnisql.node.cluster.transport;
 
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -77,10 +78,9 @@ final class Cursor {
     }
 
     /** Like {@link #rest}, without a copy. */
-    @SuppressWarnings("deprecation") // Vert.x 4 has no other way to the bytes of a buffer.
     ByteBuffer restShared() throws IOException {
         int count = remaining();
-        return bytes.getByteBuf().nioBuffer(advance(count), count);
+        return ((BufferInternal) bytes).getByteBuf().nioBuffer(advance(count), count);
     }
 
     void requireEnd() throws IOException {

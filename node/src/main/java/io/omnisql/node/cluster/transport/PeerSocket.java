@@ -4,8 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.omnisql.base.concurrent.Timers;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
+import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
-import io.vertx.core.net.impl.NetSocketInternal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -133,10 +134,9 @@ final class PeerSocket {
     }
 
     /** The parser copies the bytes, so Vert.x need not copy them first. */
-    @SuppressWarnings("deprecation") // Vert.x 4 has no other way to a buffer without a copy.
     private void onPooledBytes(ByteBuf bytes) {
         try {
-            onBytes(Buffer.buffer(bytes.slice()));
+            onBytes(BufferInternal.buffer(bytes.slice()));
         } finally {
             bytes.release();
         }

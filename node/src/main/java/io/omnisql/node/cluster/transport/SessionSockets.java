@@ -1,8 +1,8 @@
 package io.omnisql.node.cluster.transport;
 
 import io.omnisql.omnipaxos.NodeId;
+import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
-import io.vertx.core.net.impl.NetSocketInternal;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

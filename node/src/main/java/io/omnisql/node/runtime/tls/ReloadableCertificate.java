@@ -38,7 +38,7 @@ final class ReloadableCertificate {
                 contentOf(first),
                 new Managers(keysOf(first, vertx), authorities == null ? null : trustOf(authorities)));
         var keys = new ReloadableKeys(() -> managers.get().keys);
-        SSLOptions given = first.getSSLOptions();
+        SSLOptions given = first.getServerSSLOptions();
         this.options = new SSLOptions()
                 .setKeyCertOptions(KeyCertOptions.wrap(keys))
                 .setEnabledSecureTransportProtocols(given.getEnabledSecureTransportProtocols());

@@ -4,9 +4,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
+import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
-import io.vertx.core.net.impl.NetSocketInternal;
+import io.vertx.core.net.impl.ConnectionBase;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,7 @@ public final class SocketLink implements Link {
     private static final int WRITES_PER_FLUSH_MAX = 16;
 
     private final NetSocket socket;
+    private final ChannelHandlerContext netty;
     private @Nullable Listener listener;
     private boolean isPaused;
     private boolean isClosed;
@@ -23,11 +26,9 @@ public final class SocketLink implements Link {
     /** Takes over the handlers of the socket. */
     public SocketLink(NetSocket socket) {
         this.socket = socket;
-        ChannelHandlerContext context = ((NetSocketInternal) socket).channelHandlerContext();
-        // Bytes leave after the loop has read all its sockets. Otherwise each peer that wakes up would interrupt it.
-        context.pipeline().addBefore(context.name(), null, new FlushConsolidationHandler(WRITES_PER_FLUSH_MAX, true));
+        this.netty = ((NetSocketInternal) socket).channelHandlerContext();
+        netty.pipeline().addBefore(netty.name(), null, new Output());
         socket.handler(this::received);
-        socket.drainHandler(ignored -> drained());
         socket.exceptionHandler(failure -> {
             LOG.debugf("Connection of a session failed: cause=%s", failure.getMessage());
             var _ = socket.close();
@@ -42,7 +43,7 @@ public final class SocketLink implements Link {
 
     /** The channel, only for its options. */
     public Channel channel() {
-        return ((NetSocketInternal) socket).channelHandlerContext().channel();
+        return netty.channel();
     }
 
     /** The other end; null if the connection was reset before it was accepted. */
@@ -55,16 +56,17 @@ public final class SocketLink implements Link {
         listener = next;
     }
 
+    /** Bypasses the write queue of Vert.x, which takes 16 further buffers of any size before it is full. */
     @Override
     public void write(Buffer bytes) {
         if (!isClosed) {
-            socket.write(bytes, null);
+            var _ = netty.writeAndFlush(((BufferInternal) bytes).getByteBuf(), netty.voidPromise());
         }
     }
 
     @Override
     public boolean isFull() {
-        return !isClosed && socket.writeQueueFull();
+        return !isClosed && !netty.channel().isWritable();
     }
 
     @Override
@@ -80,7 +82,7 @@ public final class SocketLink implements Link {
         listener = null;
         if (isFull()) {
             // An orderly close would wait forever for a peer that does not read.
-            var _ = ((NetSocketInternal) socket).channelHandlerContext().close();
+            var _ = netty.close();
         } else {
             var _ = socket.close();
         }
@@ -105,6 +107,21 @@ public final class SocketLink implements Link {
         listener = null;
         if (last != null) {
             last.closed();
+        }
+    }
+
+    /** Bytes leave after the loop has read all its sockets. Otherwise each peer that wakes up would interrupt it. */
+    private final class Output extends FlushConsolidationHandler {
+        Output() {
+            super(WRITES_PER_FLUSH_MAX, true);
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
+            super.channelWritabilityChanged(context);
+            if (context.channel().isWritable()) {
+                ((ConnectionBase) socket).context().emit(_ -> drained());
+            }
         }
     }
 }

@@ -2,8 +2,6 @@ package io.omnisql.node.api.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.DatabaseRequest;
 import io.omnisql.admin.JoinRequest;
@@ -39,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** HTTP, JSON, token and errors of the admin API. The requests are only recorded. */
 @QuarkusTest
@@ -146,7 +146,7 @@ class AdminApiTest {
             String[] parts = order.split(" ", 2);
             HttpResponse<String> refused = post(parts[0], "{}");
             assertThat(refused.statusCode()).as(order).isEqualTo(400);
-            assertThat(JSON.readTree(refused.body()).at("/error/message").asText())
+            assertThat(JSON.readTree(refused.body()).at("/error/message").asString())
                     .isEqualTo("missing or wrong: " + parts[1]);
         }
     }
@@ -174,7 +174,7 @@ class AdminApiTest {
     private String badRequest(String path, String body) throws IOException, InterruptedException {
         HttpResponse<String> refused = post(path, body);
         assertThat(refused.statusCode()).as(path).isEqualTo(400);
-        return JSON.readTree(refused.body()).at("/error/message").asText();
+        return JSON.readTree(refused.body()).at("/error/message").asString();
     }
 
     @Test

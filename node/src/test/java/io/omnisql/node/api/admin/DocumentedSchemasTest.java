@@ -2,11 +2,7 @@ package io.omnisql.node.api.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.DatabaseRequest;
 import io.omnisql.admin.DrainRequest;
@@ -42,14 +38,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** Compares the admin API in docs/openapi.yaml with the records of its bodies. */
+/** Compares the schemas in docs/openapi.yaml with the records of the bodies. */
 class DocumentedSchemasTest {
     private static final ObjectMapper YAML = YAMLMapper.builder()
-            .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+            .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(Visibility.NONE))
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
@@ -61,28 +62,32 @@ class DocumentedSchemasTest {
     void everyReferenceHasItsTarget() throws IOException {
         JsonNode document = document();
 
-        assertThat(document.findValuesAsText("$ref"))
+        assertThat(document.findValuesAsString("$ref"))
                 .isNotEmpty()
                 .allMatch(reference -> document.at(reference.substring(1)).isObject());
     }
 
     @Test
-    void schemasHaveTheFieldsOfTheirRecords() throws IOException {
+    void schemasHaveTheFieldsOfTheirRecords() throws IOException, ClassNotFoundException {
         JsonNode schemas = document().at("/components/schemas");
 
         records().forEach((name, type) -> {
-            var fields = YAML.getSerializationConfig().introspect(YAML.constructType(type)).findProperties().stream()
+            var classes = YAML.serializationConfig().classIntrospectorInstance();
+            var record = YAML.constructType(type);
+            var fields = classes
+                    .introspectForSerialization(record, classes.introspectClassAnnotations(record))
+                    .findProperties()
+                    .stream()
                     .map(field -> field.getName())
                     .toList();
-            assertThat(schemas.path(name).path("properties").fieldNames())
-                    .toIterable()
+            assertThat(schemas.path(name).path("properties").propertyNames())
                     .as(name)
                     .containsExactlyInAnyOrderElementsOf(fields);
         });
     }
 
     /** By the name of their schema. */
-    private static Map<String, Class<?>> records() {
+    private static Map<String, Class<?>> records() throws ClassNotFoundException {
         Map<String, Class<?>> records = new HashMap<>();
         Stream.<Class<?>>of(
                         MembershipView.class,
@@ -126,6 +131,29 @@ class DocumentedSchemasTest {
         records.put("BackupSummary", Report.Summary.class);
         records.put("ArchivedWal", Report.Wal.class);
         records.put("BackupJob", Job.View.class);
+        records.putAll(recordsOfHttpPort());
         return records;
+    }
+
+    private static Map<String, Class<?>> recordsOfHttpPort() throws ClassNotFoundException {
+        Map<String, Class<?>> records = new HashMap<>();
+        records.put("NodeStatus", NodeStatus.class);
+        for (Class<?> part : NodeStatus.class.getDeclaredClasses()) {
+            records.put(
+                    part.getSimpleName().replace("Status", "").replaceAll("^(Election|Gateway|Version)$", "$1s"), part);
+        }
+        for (String name : List.of("SqlRequest", "SqlResponse", "ErrorResponse")) {
+            records.put(name, ofHttpPort(name));
+        }
+        records.put("Statement", ofHttpPort("SqlRequest$Statement"));
+        records.put("Error", ofHttpPort("ErrorResponse$Problem"));
+        records.put("Result", ofHttpPort("ResultTable"));
+        records.put("Column", ofHttpPort("ResultTable$Column"));
+        records.put("Notice", ofHttpPort("ResultTable$Notice"));
+        return records;
+    }
+
+    private static Class<?> ofHttpPort(String name) throws ClassNotFoundException {
+        return Class.forName("io.omnisql.node.api.http." + name);
     }
 }

@@ -2,12 +2,8 @@ package io.omnisql.node.api.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,6 +11,8 @@ import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Makes the calls of the console's page at one node, with these secrets. */
 record Browser(TestNode node, String cookie, String key) {
@@ -37,7 +35,7 @@ record Browser(TestNode node, String cookie, String key) {
         return new Browser(
                 node,
                 cookie.substring(0, cookie.indexOf(';')),
-                json(answer).path("key").asText());
+                json(answer).path("key").asString());
     }
 
     /** A GET without a body, else a POST. The headers replace those of the page. */
@@ -65,7 +63,7 @@ record Browser(TestNode node, String cookie, String key) {
     /** The status and the error's code. */
     String outcome(String path, @Nullable Object body, String... headers) {
         var answer = call(path, body, headers);
-        return (answer.statusCode() + " " + json(answer).at("/error/code").asText()).strip();
+        return (answer.statusCode() + " " + json(answer).at("/error/code").asString()).strip();
     }
 
     JsonNode done(String path, @Nullable Object body) {
@@ -75,10 +73,6 @@ record Browser(TestNode node, String cookie, String key) {
     }
 
     static JsonNode json(HttpResponse<String> answer) {
-        try {
-            return JSON.readTree(answer.body());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JSON.readTree(answer.body());
     }
 }

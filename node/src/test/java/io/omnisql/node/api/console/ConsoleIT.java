@@ -2,7 +2,6 @@ package io.omnisql.node.api.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
@@ -19,6 +18,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** The calls of the console's page, at a follower. */
 @Tag("long")
@@ -52,12 +52,13 @@ class ConsoleIT {
                         () -> page.done("api/activity", null)
                                 .path("servers")
                                 .valueStream()
-                                .filter(server -> server.path("place").asText().equals(place))
+                                .filter(server ->
+                                        server.path("place").asString().equals(place))
                                 .flatMap(server -> server.path("sessions").valueStream())
                                 .filter(session -> session.path("query")
-                                                .asText()
+                                                .asString()
                                                 .equals(sql)
-                                        && session.path("waitEvent").asText().contains("PgSleep"))
+                                        && session.path("waitEvent").asString().contains("PgSleep"))
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
@@ -139,7 +140,7 @@ class ConsoleIT {
     @Test
     void resultNamesTheNodeThatAnswered() {
         JsonNode local = page.done("api/sql", script("SELECT current_user", "local"));
-        assertThat(local.at("/results/0/rows/0/0").asText()).isEqualTo(CLUSTER.role());
+        assertThat(local.at("/results/0/rows/0/0").asString()).isEqualTo(CLUSTER.role());
         assertThat(local.at("/results/0/node").asInt()).isEqualTo(page.node().id());
         assertThat(run("SELECT 1").at("/results/0/node").asInt())
                 .isEqualTo(CLUSTER.leader().id());
@@ -151,10 +152,10 @@ class ConsoleIT {
                 SELECT generate_series(1, 2000000000); CREATE TABLE many (n int);
                 INSERT INTO many SELECT generate_series(1, 100010) RETURNING n; SELECT count(*) FROM many""");
         assertThat(answer.at("/results/0/rows").size()).isEqualTo(ScriptRequest.ROWS_MAX);
-        assertThat(answer.findValuesAsText("cut")).containsExactly("rows", "null", "rows", "null");
-        assertThat(answer.at("/results/3/rows/0/0").asText()).isEqualTo("100010");
+        assertThat(answer.findValuesAsString("cut")).containsExactly("rows", "null", "rows", "null");
+        assertThat(answer.at("/results/3/rows/0/0").asString()).isEqualTo("100010");
         assertThat(run("SELECT repeat('x', 1000000) FROM generate_series(1, 70)")
-                        .findValuesAsText("cut"))
+                        .findValuesAsString("cut"))
                 .containsExactly("bytes");
     }
 
@@ -164,7 +165,8 @@ class ConsoleIT {
         AWAIT.until(() -> page.done("api/sql/cancel", Map.of("id", "mine"))
                 .path("cancelled")
                 .asBoolean());
-        assertThat(Browser.json(pending.join()).at("/error/sqlstate").asText()).isEqualTo("57014");
+        assertThat(Browser.json(pending.join()).at("/error/sqlstate").asString())
+                .isEqualTo("57014");
     }
 
     @Test
@@ -181,7 +183,7 @@ class ConsoleIT {
             assertThat(other.done("api/activity", null).toString()).doesNotContain(sql);
             assertThat(other.outcome("api/activity/cancel", blind)).isEqualTo("403 refused");
             assertThat(page.done("api/activity/cancel", signal)).hasToString("{\"signalled\":true}");
-            assertThat(Browser.json(pending.join()).at("/error/sqlstate").asText())
+            assertThat(Browser.json(pending.join()).at("/error/sqlstate").asString())
                     .isEqualTo("57014");
         });
     }
@@ -195,16 +197,16 @@ class ConsoleIT {
 
             JsonNode activity = AWAIT.until(
                     () -> page.done("api/activity", null),
-                    now -> now.findValuesAsText("relation").contains("invoice")
-                            && now.findValuesAsText("statement").contains("LOCK invoice"));
+                    now -> now.findValuesAsString("relation").contains("invoice")
+                            && now.findValuesAsString("statement").contains("LOCK invoice"));
 
-            assertThat(activity.findValuesAsText("relation")).containsOnlyOnce("invoice");
+            assertThat(activity.findValuesAsString("relation")).containsOnlyOnce("invoice");
             JsonNode client = activity.at("/clients/0");
             assertThat(client.path("node").asInt()).isEqualTo(other.id());
-            assertThat(client.path("clientAddress").asText()).isEqualTo("127.0.0.1");
-            assertThat(client.path("pinReason").asText()).isEqualTo("resources");
+            assertThat(client.path("clientAddress").asString()).isEqualTo("127.0.0.1");
+            assertThat(client.path("pinReason").asString()).isEqualTo("resources");
             AWAIT.until(() -> page.done("api/cluster", null)
-                    .findValuesAsText("pinnedSessions")
+                    .findValuesAsString("pinnedSessions")
                     .contains("1"));
         }
     }
@@ -239,8 +241,8 @@ class ConsoleIT {
                         && now.findValues("writeMillisP99").stream()
                                 .flatMap(JsonNode::valueStream)
                                 .anyMatch(millis -> millis.asDouble() > 0));
-        assertThat(state.findValuesAsText("role")).containsExactlyInAnyOrder("leader", "follower", "follower");
-        assertThat(state.path("events").findValuesAsText("text"))
+        assertThat(state.findValuesAsString("role")).containsExactlyInAnyOrder("leader", "follower", "follower");
+        assertThat(state.path("events").findValuesAsString("text"))
                 .contains("Node " + CLUSTER.leader().id() + " became the leader");
     }
 

@@ -3,7 +3,6 @@ package io.omnisql.node.api.console;
 import static io.omnisql.testkit.TestCluster.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** Insights through the console of a follower and the admin API, in a cluster that counts its statements. */
 @Tag("long")
@@ -57,7 +57,7 @@ class InsightsIT {
     }
 
     private static List<String> texts(JsonNode report) {
-        return report.at("/statements/entries").findValuesAsText("text");
+        return report.at("/statements/entries").findValuesAsString("text");
     }
 
     private JsonNode statement(String part) {
@@ -67,7 +67,7 @@ class InsightsIT {
     private static JsonNode statement(JsonNode report, String part) {
         return report.at("/statements/entries")
                 .valueStream()
-                .filter(entry -> entry.path("text").asText().contains(part))
+                .filter(entry -> entry.path("text").asString().contains(part))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(report));
     }
@@ -118,7 +118,7 @@ class InsightsIT {
                 .filteredOn(text -> !text.contains("insights_counted"))
                 .noneMatch(text -> text.matches("(?is).*(pg_|convert_|password|set_config).*"));
         assertThat(statement(report, "AS prepared").path("calls").asInt()).isEqualTo(2);
-        assertThat(plan("AS prepared").path("plan").asText()).contains("pet");
+        assertThat(plan("AS prepared").path("plan").asString()).contains("pet");
     }
 
     @Test
@@ -132,7 +132,7 @@ class InsightsIT {
                     .executeInPostgres("ALTER ROLE " + CLUSTER.role() + " RESET pg_stat_statements.track_utility");
         }
 
-        assertThat(statement("insights_counted").path("text").asText()).doesNotContain("not-for-the-page");
+        assertThat(statement("insights_counted").path("text").asString()).doesNotContain("not-for-the-page");
     }
 
     @Test
@@ -147,7 +147,7 @@ class InsightsIT {
 
         CLUSTER.leader().executeInPostgres("GRANT pg_monitor TO insights_other");
         AWAIT.until(() -> other.outcome("api/insights/plan", request), "200"::equals);
-        assertThat(other.done("api/insights/plan", request).path("problem").asText())
+        assertThat(other.done("api/insights/plan", request).path("problem").asString())
                 .contains("may SET ROLE to " + CLUSTER.role());
 
         run("REVOKE CONNECT ON DATABASE " + CLUSTER.database() + " FROM PUBLIC");
@@ -160,7 +160,7 @@ class InsightsIT {
     void planDoesNotExecuteItsStatement() throws SQLException {
         run("INSERT INTO visit AS planned VALUES (1, 77)");
 
-        assertThat(plan("planned").path("plan").asText()).startsWith("Insert on visit");
+        assertThat(plan("planned").path("plan").asString()).startsWith("Insert on visit");
 
         try (Connection session = CLUSTER.connect(CLUSTER.leader())) {
             assertThat(TestCluster.query(session, "SELECT count(*) FROM visit")).containsExactly("1");
@@ -173,8 +173,8 @@ class InsightsIT {
                 SELECT count(1) AS typed, max(extract(year FROM now())), json_build_object('a', 1) FROM pet
                 WHERE id = 3 AND now() > timestamp with time zone '2020-01-01' - interval '1' day""");
 
-        assertThat(plan("typed").path("problem").textValue()).isNull();
-        assertThat(plan("typed").path("plan").asText()).contains("(id = $");
+        assertThat(plan("typed").path("problem").stringValue(null)).isNull();
+        assertThat(plan("typed").path("plan").asString()).contains("(id = $");
     }
 
     @Test
@@ -186,13 +186,13 @@ class InsightsIT {
                                 "administered")
                         .path("id"));
 
-        assertThat(administer("insights/plan", request).path("plannedAs").asText())
+        assertThat(administer("insights/plan", request).path("plannedAs").asString())
                 .isEqualTo(CLUSTER.role());
 
         CLUSTER.leader().executeInPostgres("ALTER ROLE " + CLUSTER.role() + " SUPERUSER");
         try {
             AWAIT.until(
-                    () -> administer("insights/plan", request).path("problem").asText(),
+                    () -> administer("insights/plan", request).path("problem").asString(),
                     problem -> problem.contains("superuser"));
         } finally {
             CLUSTER.leader().executeInPostgres("ALTER ROLE " + CLUSTER.role() + " NOSUPERUSER");
@@ -210,13 +210,13 @@ class InsightsIT {
                     "SELECT * FROM visit_2 WHERE vet = 1");
         }
 
-        AWAIT.untilAsserted(() -> assertThat(report(page).at("/indexes/entries").findValuesAsText("name"))
+        AWAIT.untilAsserted(() -> assertThat(report(page).at("/indexes/entries").findValuesAsString("name"))
                 .containsExactlyInAnyOrder("public.pet_never", "public.visit_day"));
 
         JsonNode indexes = AWAIT.until(
                 () -> report(page).path("indexes"),
                 now -> now.at("/entries/0/countedSeconds").asLong() > 0);
-        assertThat(indexes.findValuesAsText("unused")).containsOnly("false");
+        assertThat(indexes.findValuesAsString("unused")).containsOnly("false");
         assertThat(indexes.path("gaps").toString()).contains("less than 7 days");
     }
 
@@ -241,7 +241,7 @@ class InsightsIT {
 
             JsonNode pin = report(page).at("/pins/entries/0");
 
-            assertThat(pin.path("object").asText()).contains("dynamic");
+            assertThat(pin.path("object").asString()).contains("dynamic");
             assertThat(pin.path("sessions").asInt()).isEqualTo(2);
         }
     }

@@ -2,7 +2,6 @@ package io.omnisql.node.api.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** The calls {@code shards} of the admin API and of the console, at a follower, with the router's own tables and views. */
 @Tag("long")
@@ -64,7 +64,7 @@ class ShardsIT {
     private String refusal(String token) throws Exception {
         HttpResponse<String> answer = ask(token);
         return answer.statusCode() + " "
-                + Browser.json(answer).at("/error/code").asText();
+                + Browser.json(answer).at("/error/code").asString();
     }
 
     private void assertNotSharded() throws Exception {
@@ -114,7 +114,7 @@ class ShardsIT {
                 "INSERT INTO omnisql.moves (tables, from_group, to_groups, range_id) SELECT 'pet', 1, '{2}', generate_series(1, 20)");
         JsonNode shards = Browser.json(ask(node.adminToken()));
         assertThat(shards.path("ranges").size()).isEqualTo(2_000);
-        assertThat(shards.path("moves").findValuesAsText("state")).hasSize(20).containsOnly("running");
+        assertThat(shards.path("moves").findValuesAsString("state")).hasSize(20).containsOnly("running");
     }
 
     @Test

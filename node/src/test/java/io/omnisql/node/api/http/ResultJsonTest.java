@@ -2,8 +2,6 @@ package io.omnisql.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.omnisql.node.api.client.Result;
 import io.omnisql.postgres.protocol.BackendMessage.Column;
 import io.omnisql.postgres.protocol.ErrorFields;
@@ -13,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 class ResultJsonTest {
     private static Column column(String name, int type) {
@@ -23,22 +23,22 @@ class ResultJsonTest {
         return Arrays.asList(values);
     }
 
-    private static String json(List<Column> columns, List<List<@Nullable String>> rows) throws JsonProcessingException {
+    private static String json(List<Column> columns, List<List<@Nullable String>> rows) throws JacksonException {
         return json(new Result("SELECT " + rows.size(), columns, rows, List.of()));
     }
 
-    private static String json(Result result) throws JsonProcessingException {
+    private static String json(Result result) throws JacksonException {
         return new JsonMapper().writeValueAsString(new SqlResponse(Outcome.DONE, List.of(ResultTable.of(result)), 5L));
     }
 
     @Test
-    void writesTheCommandTag() throws JsonProcessingException {
+    void writesTheCommandTag() throws JacksonException {
         assertThat(json(new Result("INSERT 0 1", null, List.of(), List.of())))
                 .isEqualTo("{\"outcome\":\"done\",\"results\":[{\"command\":\"INSERT 0 1\"}],\"applied_index\":5}");
     }
 
     @Test
-    void writesColumnsAndRows() throws JsonProcessingException {
+    void writesColumnsAndRows() throws JacksonException {
         var described = List.of(column("id", 23), column("name", 25));
 
         String json = json(described, List.of(row("1", "a\"b"), row("2", null)));
@@ -50,7 +50,7 @@ class ResultJsonTest {
     }
 
     @Test
-    void writesColumnsOfAnEmptyResult() throws JsonProcessingException {
+    void writesColumnsOfAnEmptyResult() throws JacksonException {
         assertThat(json(List.of(column("id", 23)), List.of())).contains("\"rows\":[]");
     }
 
@@ -75,14 +75,14 @@ class ResultJsonTest {
                 "1007 | {1,2}                   | \"{1,2}\"",
                 "99999| mood                    | \"mood\""
             })
-    void keepsAllDigitsOfEachType(int type, String text, String expected) throws JsonProcessingException {
+    void keepsAllDigitsOfEachType(int type, String text, String expected) throws JacksonException {
         var described = List.of(column("c", type));
 
         assertThat(json(described, List.of(row(text)))).contains("\"rows\":[[" + expected + "]]");
     }
 
     @Test
-    void keepsNotices() throws JsonProcessingException {
+    void keepsNotices() throws JacksonException {
         var notice = ErrorFields.notice("NOTICE", "00000", "relation exists");
 
         assertThat(json(new Result("CREATE TABLE", null, List.of(), List.of(notice))))

@@ -3,8 +3,6 @@ package io.omnisql.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
@@ -22,6 +20,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** SQL over HTTP at a follower, from which a request takes the longest way. */
 @Tag("long")
@@ -75,9 +75,9 @@ class SqlOverHttpIT {
         return "%d %s %s %s"
                 .formatted(
                         answer.statusCode(),
-                        body.path("outcome").asText(),
-                        body.at("/error/sqlstate").asText(),
-                        body.at("/error/statement_index").asText("none"));
+                        body.path("outcome").asString(),
+                        body.at("/error/sqlstate").asString(),
+                        body.at("/error/statement_index").asString("none"));
     }
 
     /** Returns when the node of this test has applied the statement. */
@@ -91,8 +91,8 @@ class SqlOverHttpIT {
     void writesAndReadsAtEveryLevel() throws IOException, InterruptedException {
         JsonNode written = done("{\"sql\": \"INSERT INTO t VALUES ($1, $2) RETURNING *\", \"parameters\": [1, \"ä\"]}");
 
-        assertThat(written.path("outcome").asText()).isEqualTo("done");
-        assertThat(written.path("results").path(0).path("command").asText()).isEqualTo("INSERT 0 1");
+        assertThat(written.path("outcome").asString()).isEqualTo("done");
+        assertThat(written.path("results").path(0).path("command").asString()).isEqualTo("INSERT 0 1");
         assertThat(written.path("results").path(0).path("rows").toString()).isEqualTo("[[1,\"ä\"]]");
         for (String level : new String[] {"local", "leader", "linearizable"}) {
             assertThat(rows("{\"sql\": \"SELECT * FROM t\", \"read_level\": \"" + level + "\", \"not_before\": "
@@ -120,10 +120,10 @@ class SqlOverHttpIT {
 
         JsonNode body = JSON.readTree(answer.body());
         assertThat(answer.statusCode()).isEqualTo(409);
-        assertThat(body.path("outcome").asText()).isEqualTo("not_done");
-        assertThat(body.path("error").path("sqlstate").asText()).isEqualTo("23505");
+        assertThat(body.path("outcome").asString()).isEqualTo("not_done");
+        assertThat(body.path("error").path("sqlstate").asString()).isEqualTo("23505");
         assertThat(body.path("error").path("statement_index").asInt()).isEqualTo(2);
-        assertThat(body.path("error").path("constraint").asText()).isEqualTo("t_pkey");
+        assertThat(body.path("error").path("constraint").asString()).isEqualTo("t_pkey");
         assertThat(rows(COUNT)).isEqualTo("[[0]]");
     }
 
@@ -176,7 +176,7 @@ class SqlOverHttpIT {
         HttpResponse<String> answer = sql("{\"sql\": \"" + sql + "\"}");
 
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
-        assertThat(JSON.readTree(answer.body()).path("error").path("sqlstate").asText())
+        assertThat(JSON.readTree(answer.body()).path("error").path("sqlstate").asString())
                 .isEqualTo(sqlState);
     }
 

@@ -10,8 +10,6 @@ import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,9 +19,6 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class StartingNodeTest {
     private static final Path OPENAPI = Path.of("../docs/openapi.yaml");
-
-    /** A part that the HTTP port does not serve, and the line after it. {@code DocumentedRoutesTest} checks these parts. */
-    private static final Pattern ADMIN_PART = Pattern.compile("(?s)\n# BEGIN admin API.*?\n# END admin API(\n.*?\n)");
 
     @TestHTTPResource("/")
     @SuppressWarnings("NullAway.Init") // Quarkus sets it.
@@ -68,18 +63,8 @@ class StartingNodeTest {
         assertThat(get("/v1/status").statusCode()).isEqualTo(503);
     }
 
-    /** Run with {@code -Dopenapi.rewrite=true} after a change of the interface, and review the difference. */
     @Test
-    void openApiDocumentIsCurrent() throws IOException, InterruptedException {
-        String document = get("/q/openapi").body();
-        Matcher part = ADMIN_PART.matcher(Files.readString(OPENAPI));
-        while (part.find()) {
-            document = document.replace(part.group(1), part.group());
-        }
-        if (Boolean.getBoolean("openapi.rewrite")) {
-            Files.writeString(OPENAPI, document);
-        }
-
-        assertThat(document).isEqualTo(Files.readString(OPENAPI));
+    void servesTheOpenApiDocument() throws IOException, InterruptedException {
+        assertThat(get("/q/openapi").body()).isEqualTo(Files.readString(OPENAPI));
     }
 }

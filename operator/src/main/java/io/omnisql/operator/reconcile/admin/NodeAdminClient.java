@@ -1,6 +1,5 @@
 package io.omnisql.operator.reconcile.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.JoinRequest;
 import io.omnisql.admin.ReconfigureRequest;
 import io.omnisql.admin.UpgradeRequest;
@@ -30,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The operator's calls of the admin API, with its time limits and its messages. Changes can be repeated safely, because a node

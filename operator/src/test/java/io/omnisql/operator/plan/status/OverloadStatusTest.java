@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.omnisql.admin.Readiness;
+import io.omnisql.admin.client.Json;
 import io.omnisql.operator.api.OmniSqlClusterStatus;
 import io.omnisql.operator.plan.model.NodeReadiness;
 import io.omnisql.operator.plan.model.StatusContext;
@@ -18,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class OverloadStatusTest {
     private static NodeReadiness node(String data) throws IOException {
-        return ReadinessAnswers.of(
-                Readiness.of(new YAMLMapper().readTree("checks: [{name: node, data: {%s}}]".formatted(data))));
+        var answer = new YAMLMapper().readTree("checks: [{name: node, data: {%s}}]".formatted(data));
+        return ReadinessAnswers.of(Readiness.of(Json.parse(answer.toString()).orElseThrow()));
     }
 
     private static OmniSqlClusterStatus status(String first, String second) throws IOException {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.omnisql.admin.Readiness;
+import io.omnisql.admin.client.Json;
 import io.omnisql.operator.api.Condition;
 import io.omnisql.operator.api.OmniSqlClusterStatus;
+import io.omnisql.operator.plan.model.NodeReadiness;
 import io.omnisql.operator.plan.model.StatusContext;
 import io.omnisql.operator.plan.status.WarningStatus;
 import java.io.IOException;
@@ -17,6 +19,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ReadinessAnswersTest {
+    private static NodeReadiness node(String data) throws IOException {
+        var answer = new YAMLMapper().readTree("checks: [{name: node, data: {%s}}]".formatted(data));
+        return ReadinessAnswers.of(Readiness.of(Json.parse(answer.toString()).orElseThrow()));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             postgres: true, activity: primary                             | true
@@ -28,9 +35,7 @@ class ReadinessAnswersTest {
             started: false                                                | false
             """)
     void leaderTakesWritesOnlyWithAWorkingPrimary(String data, boolean expected) throws IOException {
-        var answer = new YAMLMapper().readTree("checks: [{name: node, data: {%s}}]".formatted(data));
-
-        assertThat(ReadinessAnswers.of(Readiness.of(answer)).takesWrites()).isEqualTo(expected);
+        assertThat(node(data).takesWrites()).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -42,16 +47,12 @@ class ReadinessAnswersTest {
             """)
     void tooOldMinorVersionStopsOnlyTheRolloutToIt(String data, boolean isOutdated, boolean isUnfit)
             throws IOException {
-        var answer = new YAMLMapper().readTree("checks: [{name: node, data: {%s}}]".formatted(data));
-
-        assertThat(ReadinessAnswers.of(Readiness.of(answer)).isUnfit(isOutdated))
-                .isEqualTo(isUnfit);
+        assertThat(node(data).isUnfit(isOutdated)).isEqualTo(isUnfit);
     }
 
     @Test
     void warningsOfNodesAreAConditionOnlyWhileThereAreAny() throws IOException {
-        var answer = new YAMLMapper().readTree("checks: [{name: node, data: {warnings: \"a: Restart it\\nb: Look\"}}]");
-        List<String> warnings = ReadinessAnswers.of(Readiness.of(answer)).warnings();
+        List<String> warnings = node("warnings: \"a: Restart it\\nb: Look\"").warnings();
         var empty = OmniSqlClusterStatus.empty();
         var context = new StatusContext(
                 1, "", new OmniSqlClusterStatus.Connection("db", 5432, "omnisql", "db-app"), empty, Instant.EPOCH);

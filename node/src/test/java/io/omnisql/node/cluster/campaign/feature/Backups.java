@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.node.cluster.BackupClient;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 
 /** Scheduled base backups. None may vanish within its retention, the schedule must go on, and the archive must restore. */
 final class Backups implements Feature {
@@ -57,7 +57,7 @@ final class Backups implements Feature {
     private static List<String> ids(JsonNode status) {
         return status.path("backups")
                 .valueStream()
-                .map(backup -> backup.path("id").asText())
+                .map(backup -> backup.path("id").asString())
                 .toList();
     }
 
