@@ -33,9 +33,8 @@ final class NodeJvm {
     static List<String> command(Path jar, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
+                "@" + TARGET.resolve("../../config/jvm.options").normalize(),
                 "-Xmx224m",
-                "-XX:+ExitOnOutOfMemoryError",
                 "-XX:MetaspaceSize=128m", // Avoids full collections during the start.
                 "-XX:TieredStopAtLevel=1")); // Most nodes end before the optimising compiler pays off.
         command.addAll(List.of(options));
