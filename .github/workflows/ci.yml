@@ -70,7 +70,7 @@ jobs:
       - uses: hashicorp/setup-terraform@v3
         if: matrix.stage == 'deployment'
         with:
-          terraform_version: 1.11.4
+          terraform_version: 1.15.5
           terraform_wrapper: false
       - name: Run the stage
         env:
