@@ -18,12 +18,15 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 
 /**
@@ -85,10 +88,7 @@ public class HttpConnections {
 
     void begin(@Observes StartupEvent started, Vertx vertx) {
         Map<Integer, UnauthenticatedConnections> ports = new HashMap<>();
-        for (String key : List.of("quarkus.http.port", "quarkus.http.ssl-port", "quarkus.management.port")) {
-            config.getOptionalValue(key, Integer.class)
-                    .ifPresent(port -> ports.put(port, new UnauthenticatedConnections(UNAUTHENTICATED_MAX)));
-        }
+        httpPorts(config).forEach(port -> ports.put(port, new UnauthenticatedConnections(UNAUTHENTICATED_MAX)));
         SocketTransport.observeAccepted(vertx, connection -> {
             if (connection.localAddress() instanceof InetSocketAddress local
                     && connection.remoteAddress() instanceof InetSocketAddress client
@@ -96,6 +96,19 @@ public class HttpConnections {
                 limit(connection, new Connection(client, local.getPort()), ports.get(local.getPort()));
             }
         });
+    }
+
+    /** Quarkus has a number for HTTPS even without a certificate, and another port may then use it. */
+    static Set<Integer> httpPorts(Config config) {
+        Set<Integer> ports = numbers(config, "quarkus.http.port", "quarkus.http.ssl-port", "quarkus.management.port");
+        ports.removeAll(numbers(config, "omnisql.sql.port", "omnisql.peer.port"));
+        return ports;
+    }
+
+    private static Set<Integer> numbers(Config config, String... keys) {
+        return Stream.of(keys)
+                .flatMap(key -> config.getOptionalValue(key, Integer.class).stream())
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     /** Gives the connection a place, and closes it when its client does not authenticate in time. */
