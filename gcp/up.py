@@ -17,7 +17,15 @@ from lib.prerequisites import Prerequisites
 
 IMAGES = ("node", "postgres", "operator")
 MODULE_SOURCES = ("pom.xml", "*/*.xml", "*/src/main/**/*", "libs/*/pom.xml", "libs/*/src/main/**/*")
-IMAGE_SOURCES = (*MODULE_SOURCES, "compose/prometheus/alerts.yml", "config/jvm.options", "crds/*", "images/**/*", "scripts/java-runtime.sh")
+IMAGE_SOURCES = (
+    *MODULE_SOURCES,
+    "compose/prometheus/alerts.yml",
+    "config/jvm.options",
+    "crds/*",
+    "docs/openapi.yaml",
+    "images/**/*",
+    "scripts/java-runtime.sh",
+)
 DEPLOY_ATTEMPTS = 20
 DEPLOY_PAUSE_SECONDS = 5
 

@@ -1,5 +1,7 @@
 package io.omnisql.node.api.http;
 
+import static java.util.Objects.requireNonNull;
+
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Response;
@@ -10,7 +12,7 @@ public class OpenApiResource {
     /** Returns the document as YAML. */
     @GET
     public Response document() {
-        return Response.ok(getClass().getResourceAsStream("/openapi.yaml"), "application/yaml;charset=UTF-8")
-                .build();
+        var document = requireNonNull(getClass().getResourceAsStream("/openapi.yaml"), "the build lacks openapi.yaml");
+        return Response.ok(document, "application/yaml;charset=UTF-8").build();
     }
 }
