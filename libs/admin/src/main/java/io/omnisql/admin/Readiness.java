@@ -47,18 +47,18 @@ public record Readiness(
     public static Readiness of(JsonNode answer) {
         JsonNode data = nodeCheck(answer).path("data");
         return new Readiness(
-                answer.path("status").asString().equals("UP"),
+                answer.path("status").asString("").equals("UP"),
                 data.path("started").asBoolean(true),
                 data.path("problem").stringValue(null),
-                data.has("postgres") ? Boolean.valueOf(data.path("postgres").asBoolean()) : null,
+                data.has("postgres") ? Boolean.valueOf(data.path("postgres").asBoolean(false)) : null,
                 data.path("activity").stringValue(null),
-                data.path("member").asBoolean(),
-                data.path("reader").asBoolean(),
-                data.path("draining").asBoolean(),
-                data.path("caughtUp").asBoolean(),
-                data.path("waitsForPeers").asBoolean(),
-                data.path("waitsForLeader").asBoolean(),
-                data.path("waitsForSnapshot").asBoolean(),
+                data.path("member").asBoolean(false),
+                data.path("reader").asBoolean(false),
+                data.path("draining").asBoolean(false),
+                data.path("caughtUp").asBoolean(false),
+                data.path("waitsForPeers").asBoolean(false),
+                data.path("waitsForLeader").asBoolean(false),
+                data.path("waitsForSnapshot").asBoolean(false),
                 readDisk(data),
                 readStandby(data),
                 answer);
@@ -71,12 +71,12 @@ public record Readiness(
 
     /** Whether the node lacks processor time. */
     public boolean isOverloaded() {
-        return nodeCheck(json).path("data").path("overloaded").asBoolean();
+        return nodeCheck(json).path("data").path("overloaded").asBoolean(false);
     }
 
     /** The elections and handovers that the node has seen in the last ten minutes. */
     public int recentElections() {
-        return nodeCheck(json).path("data").path("recentElections").asInt();
+        return nodeCheck(json).path("data").path("recentElections").asInt(0);
     }
 
     /** The node's warnings. */
@@ -84,7 +84,7 @@ public record Readiness(
         return nodeCheck(json)
                 .path("data")
                 .path("warnings")
-                .asString()
+                .asString("")
                 .lines()
                 .map(line -> line.split(": ", 2))
                 .map(parts -> new Warning(parts[0], parts[parts.length - 1]))
@@ -93,7 +93,7 @@ public record Readiness(
 
     private static JsonNode nodeCheck(JsonNode answer) {
         for (JsonNode check : answer.path("checks")) {
-            if (check.path("name").asString().equals("node")) {
+            if (check.path("name").asString("").equals("node")) {
                 return check;
             }
         }
@@ -101,7 +101,7 @@ public record Readiness(
     }
 
     private static @Nullable Disk readDisk(JsonNode data) {
-        long size = data.path("diskSizeBytes").asLong();
+        long size = data.path("diskSizeBytes").asLong(0);
         long free = data.path("diskFreeBytes").asLong(-1);
         return size > 0 && free >= 0 ? new Disk(size, free) : null;
     }
@@ -110,9 +110,9 @@ public record Readiness(
         JsonNode lag = data.path("lagSeconds");
         return Stream.of(Promotion.values())
                 .filter(promotion ->
-                        promotion.name().equalsIgnoreCase(data.path("promotion").asString()))
+                        promotion.name().equalsIgnoreCase(data.path("promotion").asString("")))
                 .findFirst()
-                .map(promotion -> new StandbyProgress(promotion, lag.isNumber() ? Long.valueOf(lag.asLong()) : null))
+                .map(promotion -> new StandbyProgress(promotion, lag.isNumber() ? Long.valueOf(lag.asLong(0)) : null))
                 .orElse(null);
     }
 }

@@ -51,7 +51,7 @@ public final class Json {
         return NODES.objectNode();
     }
 
-    /** Parses a text; empty if it is not exactly one JSON value, or has more than 1,000 levels. */
+    /** Parses a text; empty if it is not exactly one JSON value, or has more than 500 levels. */
     public static Optional<JsonNode> parse(String text) {
         try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), text)) {
             JsonNode value = value(parser, parser.nextToken());

@@ -79,6 +79,14 @@ class AdminClientTest {
     }
 
     @Test
+    void takesTheAnswerOfAnotherProgramForANodeThatIsNotReady() {
+        answer(200, """
+                {"status": {}, "checks": [{"name": []}, {"name": "node", "data": {"member": {}, "diskSizeBytes": "x"}}]}""");
+
+        assertThat(client.readiness().ready()).isFalse();
+    }
+
+    @Test
     void ignoresTheFieldsOfOtherReleases() {
         var tree = (ObjectNode) Json.parse(Json.text(VIEW)).orElseThrow();
         answer(200, tree.put("later", 1).toString());
