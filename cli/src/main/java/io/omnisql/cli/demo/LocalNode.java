@@ -130,7 +130,7 @@ record LocalNode(int number, DataFolder folder, LocalPorts ports) {
                         .formatted(
                                 name(),
                                 status.path("role").asString(),
-                                status.path("leader").asString(),
+                                status.path("leader"),
                                 status.path("decidedIndex").asString(),
                                 status.path("appliedIndex").asString(),
                                 pid.get()),

@@ -152,7 +152,9 @@ class ConsoleIT {
                 SELECT generate_series(1, 2000000000); CREATE TABLE many (n int);
                 INSERT INTO many SELECT generate_series(1, 100010) RETURNING n; SELECT count(*) FROM many""");
         assertThat(answer.at("/results/0/rows").size()).isEqualTo(ScriptRequest.ROWS_MAX);
-        assertThat(answer.findValuesAsString("cut")).containsExactly("rows", "null", "rows", "null");
+        assertThat(answer.findValues("cut"))
+                .extracting(JsonNode::stringValue)
+                .containsExactly("rows", null, "rows", null);
         assertThat(answer.at("/results/3/rows/0/0").asString()).isEqualTo("100010");
         assertThat(run("SELECT repeat('x', 1000000) FROM generate_series(1, 70)")
                         .findValuesAsString("cut"))
