@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.omnisql.admin.Readiness;
+import io.omnisql.admin.client.Json;
 import io.omnisql.operator.plan.status.Obstacle;
 import io.omnisql.operator.reconcile.admin.ReadinessAnswers;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import tools.jackson.databind.JsonNode;
 
 /** Diagnoses from the pod status that a kubelet and a scheduler write. */
 class PodDiagnosisTest {
@@ -81,9 +81,9 @@ class PodDiagnosisTest {
     @Test
     void reportsTheProblemThatTheNodeNames() {
         var pod = pod("{conditions: [{type: Ready, status: 'False', lastTransitionTime: '2026-01-01T00:00:00Z'}]}");
-        var node = ReadinessAnswers.of(Readiness.of(Serialization.unmarshal("""
+        var node = ReadinessAnswers.of(Readiness.of(Json.parse("""
                 {"checks": [{"name": "Graceful Shutdown"},
-                  {"name": "node", "data": {"activity": "stopped", "problem": "PostgreSQL lacks the library postgis-3"}}]}""", JsonNode.class)));
+                  {"name": "node", "data": {"activity": "stopped", "problem": "PostgreSQL lacks the library postgis-3"}}]}""").orElseThrow()));
 
         assertThat(PodDiagnosis.running(pod, node, CREATED.plusSeconds(5))).isEmpty();
         assertThat(PodDiagnosis.running(pod, node, LATER).map(Obstacle::message))
