@@ -3,7 +3,7 @@
 ARG BUILDER=debian:trixie-slim
 FROM $BUILDER AS context
 ARG FROM_SOURCE=""
-RUN [ -z "$FROM_SOURCE" ] || { apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless maven binutils; }
+RUN [ -z "$FROM_SOURCE" ] || { apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless maven binutils xz-utils; }
 COPY . /context
 RUN [ -z "$FROM_SOURCE" ] || { /context/scripts/fetch-maven.sh /opt/maven \
     && PATH=/opt/maven/bin:$PATH /context/images/build.sh --contexts /built node && rm -r /context /opt/maven ~/.m2 && mv /built/node /context; }
