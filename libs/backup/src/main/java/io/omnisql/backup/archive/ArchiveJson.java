@@ -19,6 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Converts records to JSON and back. Times are in ISO 8601, and unknown fields are ignored, because a later release may add some. */
 public final class ArchiveJson {
+    /** Stored archives have the form that these defaults give. */
     private static final ObjectMapper MAPPER = JsonMapper.builderWithJackson2Defaults()
             .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

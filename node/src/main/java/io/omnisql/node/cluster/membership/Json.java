@@ -10,6 +10,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Converts the components of records to JSON and back, for files and peers. */
 public final class Json {
+    /** Stored files have the form that these defaults give. */
     private static final ObjectMapper MAPPER = JsonMapper.builderWithJackson2Defaults()
             .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(Visibility.NONE))
             .build();
@@ -26,7 +27,7 @@ public final class Json {
         return MAPPER.writeValueAsString(value).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Reads a record of {@code type} that {@link #write} has written. If the bytes are none, the cause of the exception is Jackson's. */
+    /** Reads a record of {@code type} that {@link #write} has written. For malformed JSON, the exception has Jackson's as its cause. */
     public static <T> T read(byte[] bytes, Class<T> type) throws IOException {
         try {
             return Optional.ofNullable(MAPPER.readValue(bytes, type))
