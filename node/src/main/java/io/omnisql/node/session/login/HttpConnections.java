@@ -17,15 +17,13 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 
@@ -87,28 +85,41 @@ public class HttpConnections {
     }
 
     void begin(@Observes StartupEvent started, Vertx vertx) {
-        Map<Integer, UnauthenticatedConnections> ports = new HashMap<>();
-        httpPorts(config).forEach(port -> ports.put(port, new UnauthenticatedConnections(UNAUTHENTICATED_MAX)));
+        Predicate<InetSocketAddress> isHttp = httpAddresses(config);
+        Map<Integer, UnauthenticatedConnections> ports = new ConcurrentHashMap<>();
         SocketTransport.observeAccepted(vertx, connection -> {
             if (connection.localAddress() instanceof InetSocketAddress local
                     && connection.remoteAddress() instanceof InetSocketAddress client
-                    && ports.containsKey(local.getPort())) {
-                limit(connection, new Connection(client, local.getPort()), ports.get(local.getPort()));
+                    && isHttp.test(local)) {
+                var ofPort = ports.computeIfAbsent(
+                        local.getPort(), _ -> new UnauthenticatedConnections(UNAUTHENTICATED_MAX));
+                limit(connection, new Connection(client, local.getPort()), ofPort);
             }
         });
     }
 
-    /** Quarkus has a number for HTTPS even without a certificate, and another port may then use it. */
-    static Set<Integer> httpPorts(Config config) {
-        Set<Integer> ports = numbers(config, "quarkus.http.port", "quarkus.http.ssl-port", "quarkus.management.port");
-        ports.removeAll(numbers(config, "omnisql.sql.port", "omnisql.peer.port"));
-        return ports;
+    /**
+     * Tells the local addresses of HTTP connections. The SQL port or the port for peers can have the same number: on another address, or that for
+     * HTTPS, which Quarkus has even without a certificate.
+     */
+    static Predicate<InetSocketAddress> httpAddresses(Config config) {
+        List<Integer> numbers = Stream.of("quarkus.http.port", "quarkus.http.ssl-port", "quarkus.management.port")
+                .flatMap(key -> config.getOptionalValue(key, Integer.class).stream())
+                .toList();
+        List<InetSocketAddress> others = Stream.of("omnisql.sql", "omnisql.peer")
+                .flatMap(name ->
+                        config.getOptionalValue(name + ".port", Integer.class).filter(numbers::contains).stream()
+                                .map(port ->
+                                        new InetSocketAddress(config.getValue(name + ".host", String.class), port)))
+                .toList();
+        return local -> numbers.contains(local.getPort()) && others.stream().noneMatch(bound -> accepts(bound, local));
     }
 
-    private static Set<Integer> numbers(Config config, String... keys) {
-        return Stream.of(keys)
-                .flatMap(key -> config.getOptionalValue(key, Integer.class).stream())
-                .collect(Collectors.toCollection(HashSet::new));
+    private static boolean accepts(InetSocketAddress bound, InetSocketAddress local) {
+        return bound.equals(local)
+                || (bound.getPort() == local.getPort()
+                        && !bound.isUnresolved()
+                        && bound.getAddress().isAnyLocalAddress());
     }
 
     /** Gives the connection a place, and closes it when its client does not authenticate in time. */
