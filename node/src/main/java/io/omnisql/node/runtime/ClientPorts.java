@@ -20,7 +20,6 @@ import java.util.function.UnaryOperator;
 
 /** Creates the servers for SQL clients, for a member or a standby cluster. */
 record ClientPorts(NodeParts parts, ComponentSettings settings) {
-    private static final long HTTP_BYTES_MAX = 256L << 20;
     private static final Duration PORT_MAX = Duration.ofSeconds(30);
 
     /** The server follows changes of pg_hba.conf until {@code periodic} is closed. */
@@ -56,6 +55,7 @@ record ClientPorts(NodeParts parts, ComponentSettings settings) {
                 maxConnections.orElse(Limits.BACKENDS_MAX),
                 PgServer.Settings.FREQUENT_LOGINS,
                 limits.unauthenticated(),
+                ClientLimits.memoryBytes(),
                 settings.routerSecret(),
                 () -> restriction.apply(rules.map(HbaFile::get).orElse(HbaRules.DEFAULT)));
         return new PgServer(parts.vertx(), port, encryption.orElse(null), replication, log);
@@ -70,6 +70,6 @@ record ClientPorts(NodeParts parts, ComponentSettings settings) {
 
     SqlService httpService(PgServer server) {
         NodeConfig.Sql sql = parts.config().sql();
-        return new SqlService(server, sql.defaultReadLevel(), sql.timeout(), Limits.shareOfHeap(HTTP_BYTES_MAX));
+        return new SqlService(server, sql.defaultReadLevel(), sql.timeout());
     }
 }

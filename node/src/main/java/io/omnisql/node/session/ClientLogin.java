@@ -7,6 +7,7 @@ import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.login.ClientTls;
 import io.omnisql.node.session.login.RoleLookup;
 import io.omnisql.node.session.stream.ReplicationSession;
+import io.omnisql.node.session.wire.ClientReads;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.node.session.wire.Sockets;
@@ -75,6 +76,7 @@ final class ClientLogin implements Link.Listener {
         this.guards = guards;
         this.loop = loop;
         this.client = new SocketLink(socket);
+        ClientReads.install(client.channel());
         this.remote = socket.remoteAddress();
         var address = InetAddress.ofLiteral(remote.hostAddress());
         this.login = new LoginMachine(guards.tlsMode, guards.attempts, address);
@@ -215,7 +217,7 @@ final class ClientLogin implements Link.Listener {
                 guards.log.authenticated(remote.hostAddress(), remote.port(), startup.role(), startup.database());
         var _ = client.channel().closeFuture().addListener(closed -> logEnd.run());
         if (startup.isReplication()) {
-            var stream = new ReplicationSession(loop, client, shared.servers(), startup);
+            var stream = new ReplicationSession(loop, client, shared.servers(), startup, shared.memory());
             finish();
             stream.open(unread);
             return;

@@ -141,9 +141,19 @@ final class ClientOutput {
         }
     }
 
+    /** The bytes that it has not written yet. */
+    int size() {
+        return out.size();
+    }
+
+    /** Whether it has more than it may hold back. */
+    boolean isOverfull() {
+        return out.size() > HELD_BYTES_MAX;
+    }
+
     /** Writes what need not be held any longer. */
     void flush() {
-        isHolding &= out.size() <= HELD_BYTES_MAX;
+        isHolding &= !isOverfull();
         if (!isHolding && out.size() > 0) {
             hasDelivered = true;
             state.confirm();

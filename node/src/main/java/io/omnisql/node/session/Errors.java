@@ -89,6 +89,11 @@ final class Errors {
 
     private Errors() {}
 
+    /** This reason to end a session, for a request that may have committed. */
+    static SqlError unknownOutcome(SqlError reason) {
+        return SqlError.withHint(SqlState.STATEMENT_COMPLETION_UNKNOWN, reason.message(), CHECK_OUTCOME);
+    }
+
     static SqlError stateLost(Pin pin) {
         return SqlError.withHint(
                 SqlState.ADMIN_SHUTDOWN,

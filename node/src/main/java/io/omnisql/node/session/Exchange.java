@@ -17,8 +17,6 @@ import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.vertx.core.buffer.Buffer;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +40,7 @@ final class Exchange {
     private final ClientOutput output;
     private final Effects effects;
     /** The messages whose answers are incomplete. */
-    private final Deque<Message> expected = new ArrayDeque<>();
+    private final UnansweredMessages expected = new UnansweredMessages();
 
     private boolean mayChangeSession;
     private boolean hasOpenedBlock;
@@ -83,6 +81,11 @@ final class Exchange {
 
     Target target() {
         return target;
+    }
+
+    /** About the memory that it keeps of the parts after the first. */
+    long heapBytes() {
+        return parts > 1 ? expected.heapBytes() : 0;
     }
 
     /** The effects of all parts so far. */
@@ -129,9 +132,7 @@ final class Exchange {
 
     /** Whether the client waits for ReadyForQuery after an error, instead of sending a Sync. */
     boolean isReadyDue() {
-        return status != 0
-                || input == Input.SYNC_DEFERRED
-                || (!expected.isEmpty() && expected.getLast().endsRequest());
+        return status != 0 || input == Input.SYNC_DEFERRED || expected.endRequest();
     }
 
     /** Whether the node still has all messages, and the client has seen no answer. */
@@ -176,14 +177,14 @@ final class Exchange {
             awaitsCopyIn = false;
             input = input == Input.COPYING ? inputAfterCopy() : input;
         } else if (type == 'S' || (input != Input.SKIPPING && "QFPBDEC".indexOf(type) >= 0)) {
-            expected.add(message);
+            expected.add(parts > 1 ? message.withoutPayload() : message);
             awaitsCopyIn = type == 'E' && message.statements().getFirst().kind() == Kind.COPY_IN;
             input = message.endsRequest() ? Input.CLOSED : input;
         }
     }
 
     private Input inputAfterCopy() {
-        return !expected.isEmpty() && expected.getLast().endsRequest() ? Input.CLOSED : Input.OPEN;
+        return expected.endRequest() ? Input.CLOSED : Input.OPEN;
     }
 
     /** Takes a frame of the answer, and passes it on unless it is ReadyForQuery. */
@@ -325,7 +326,7 @@ final class Exchange {
         if (asked != null && asked.type() == 'P' && "".equals(asked.name())) {
             state.prepared(target, "", null);
         }
-        expected.removeIf(message -> message.type() != 'S');
+        expected.skipToSync();
         if (input != Input.SYNC_DEFERRED) {
             input = expected.isEmpty() ? Input.SKIPPING : Input.CLOSED;
         }
@@ -333,7 +334,7 @@ final class Exchange {
 
     /** Ends the answer. */
     void ready(char transactionStatus) {
-        if (!expected.isEmpty() && expected.getLast().type() == 'Q') {
+        if (expected.endWithQuery()) {
             state.prepared(target, "", null);
         }
         expected.clear();

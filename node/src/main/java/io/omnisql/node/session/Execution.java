@@ -87,6 +87,7 @@ final class Execution {
     private final BlockJournal journal;
     private final Replication replication;
     private final Request request;
+    private final long requestBytes;
     private final Effects effects;
     private final RequestRecovery recovery;
     private final Preparation preparation;
@@ -107,6 +108,7 @@ final class Execution {
         this.journal = session.journal();
         this.replication = session.shared().replication();
         this.request = request;
+        this.requestBytes = request.heapBytes();
         this.transaction = transaction;
         this.effects = new Effects(isInBlock(), request.executed());
         this.recovery = new RequestRecovery(session, request, effects);
@@ -129,7 +131,7 @@ final class Execution {
                 return;
             }
         }
-        if (!state.statements().hasRoom() && request.definesStatement()) {
+        if (!state.statements().admit(request)) {
             reject(Errors.TOO_MANY_STATEMENTS);
         } else if (needsNoServer()) {
             answerWithoutServer();
@@ -472,6 +474,9 @@ final class Execution {
         Exchange exchange = running.exchange;
         if (!exchange.effects().endsInBlock() && !exchange.hasFailed()) {
             RequestRouter.refuseKeyedWrite(part, state.view(null));
+        }
+        if (!exchange.hasFailed() && !state.statements().admit(part)) {
+            throw new SqlFailure(endingError(Errors.TOO_MANY_STATEMENTS));
         }
         preparation.restartTimeout();
         Route route = part.executed().isEmpty() ? running.route : preparation.route(part, running.route.site());
@@ -855,6 +860,19 @@ final class Execution {
     /** Whether the client's messages are at a target, or its answer is being completed. */
     boolean isUnderWay() {
         return !preparation.waitsForCluster();
+    }
+
+    /** About the memory that the request uses. */
+    long heapBytes() {
+        return requestBytes + (step instanceof Running running ? running.exchange.heapBytes() : 0);
+    }
+
+    /** The error with which the session ends now for this reason. It must not deny a commit. */
+    SqlError endingError(SqlError reason) {
+        boolean mayCommit = step instanceof Running running
+                ? mayWrite(running.exchange.effects())
+                : !(step instanceof Preparing) && mayWrite(effects);
+        return mayCommit ? Errors.unknownOutcome(reason) : recovery.errorFor(reason);
     }
 
     /** Whether the answer may leave as it arrives. */

@@ -15,6 +15,7 @@ import io.omnisql.node.session.leader.Relay;
 import io.omnisql.node.session.leader.StandbySessions;
 import io.omnisql.node.session.login.ClientTls;
 import io.omnisql.node.session.login.RoleLookup;
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.node.session.pool.Admission;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;
@@ -69,6 +70,7 @@ public final class PgServer implements ClientSessions {
      * @param backendsMax maximum number of backends that the clients of all nodes share at this node's PostgreSQL
      * @param frequentLogins from this many equal logins a second on, each leaves its backend to the next
      * @param unauthenticatedConnectionsMax maximum number of connections before authentication; a new one displaces one of them
+     * @param memoryBytes the {@link MemoryBudget} of all clients
      * @param routerSecret null unless the cluster is a group of a sharded database
      * @param rules the current rules of pg_hba.conf; it must not block
      */
@@ -81,6 +83,7 @@ public final class PgServer implements ClientSessions {
             int backendsMax,
             int frequentLogins,
             int unauthenticatedConnectionsMax,
+            long memoryBytes,
             @Nullable RouterSecret routerSecret,
             Supplier<HbaRules> rules) {
         /** The usual value of {@link #frequentLogins}. */
@@ -117,6 +120,7 @@ public final class PgServer implements ClientSessions {
                 new Servers(replication, primary, sockets, admission),
                 defaults(settings),
                 registry,
+                new MemoryBudget(settings.memoryBytes()),
                 settings.routerSecret() == null ? pools : null); // A router relies on the state of each backend.
         this.guards = new ClientLogin.Guards(
                 ClientLogin.tlsMode(encryption),
@@ -186,6 +190,7 @@ public final class PgServer implements ClientSessions {
                 peer,
                 primary,
                 standby,
+                shared.memory(),
                 key -> Stages.onLoop(loop, registry.cancel(key).<Void>mapEmpty().toCompletionStage())));
     }
 
@@ -247,6 +252,11 @@ public final class PgServer implements ClientSessions {
     /** Number of authenticated clients of the SQL port. */
     public int sessions() {
         return registry.clients();
+    }
+
+    /** The budget for the memory of all clients, also those of HTTP and of other nodes. */
+    public MemoryBudget memory() {
+        return shared.memory();
     }
 
     /** The backends of this node's clients, and the waits for them. */

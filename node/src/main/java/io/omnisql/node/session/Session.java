@@ -8,10 +8,12 @@ import io.omnisql.node.session.backend.LastStatement;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Targets;
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.PlainRequest;
 import io.omnisql.node.session.routing.PreparedStatements;
 import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.routing.RequestMemory;
 import io.omnisql.node.session.routing.RequestReader;
 import io.omnisql.node.session.routing.RequestRouter;
 import io.omnisql.node.session.routing.RequestRouter.ClusterView;
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * The session of one authenticated client. It runs one request at a time, and is the only place that pauses input. Every event passes
  * through {@link #handle}. Event loop only.
  */
-final class Session implements Link.Listener, Target.Owner {
+final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder {
     private static final Logger LOG = Logger.getLogger(Session.class);
 
     /** A new session waits this long for a server, and as long for each server's answer. */
@@ -53,6 +55,9 @@ final class Session implements Link.Listener, Target.Owner {
 
     /** A client that pauses so long within a request may be waiting for its effects. The retransmission of a lost packet is faster. */
     private static final Duration PAUSE_MAX = Duration.ofMillis(500);
+
+    /** The memory of a session's own objects, and of its connection. */
+    private static final int OWN_BYTES = 6 << 10;
 
     private static final long NO_TIMER = -1;
     private static final Buffer IS_SUPERUSER = BackendMessage.parameterStatus("is_superuser", "on");
@@ -87,6 +92,9 @@ final class Session implements Link.Listener, Target.Owner {
     private final Link client;
     private final Startup startup;
     private final boolean isLocal;
+    private final MemoryBudget.Account memory;
+    private final RequestMemory requestMemory;
+    private final MemoryWait memoryWait;
     private final SessionState state;
     private final BlockJournal journal;
     private final BlockWatch blockWatch;
@@ -114,11 +122,14 @@ final class Session implements Link.Listener, Target.Owner {
         this.client = client;
         this.startup = startup;
         this.isLocal = isLocal;
-        var statements = new PreparedStatements(shared.statementMemory());
+        this.memory = shared.memory().open(this);
+        this.requestMemory = new RequestMemory(memory, isLocal);
+        this.memoryWait = new MemoryWait(loop, memory, () -> handle(requestMemory::stopWaiting));
+        var statements = new PreparedStatements(memory);
         this.state = new SessionState(statements, shared.defaults(), shared.code());
-        this.journal = new BlockJournal(statements, shared.journalMemory());
+        this.journal = new BlockJournal(statements, memory);
         this.blockWatch = new BlockWatch(shared.replication());
-        this.reader = new RequestReader(statements, shared.requestMemory(), shared.defaults());
+        this.reader = new RequestReader(statements, requestMemory, shared.defaults());
         this.output = new ClientOutput(client, state, shared.replication());
         this.targets = new Targets(loop, shared.servers(), this, startup.parameters());
         BackendPools pools = isLocal || targets.isSuperuser() ? null : shared.pools();
@@ -296,8 +307,10 @@ final class Session implements Link.Listener, Target.Owner {
             if (!isClientGone && enterThinPath()) {
                 continue;
             }
+            requestMemory.setIdle(isIdle(current) && !isClientGone);
             Request request = reader.next(state.dialect());
             if (request != null) {
+                memoryWait.stop();
                 take(request);
             } else if (isClientGone) {
                 close();
@@ -308,17 +321,45 @@ final class Session implements Link.Listener, Target.Owner {
         if (current instanceof Closed) {
             return;
         }
-        if (!(current instanceof Busy busy) || busy.execution.isRunning()) {
+        if (!(current instanceof Busy busy) || busy.execution.isRunning() || output.isOverfull()) {
             output.flush();
         }
         targets.setPaused(client.isFull());
-        client.setPaused(!takesInput() && reader.isFull());
+        client.setPaused(requestMemory.isWaiting() || (!takesInput() && reader.isFull()));
+        accountForMemory();
         if (pauseTimer == NO_TIMER && reader.isBetweenMessages()) {
             pauseTimer = Stages.schedule(loop, PAUSE_MAX, () -> handle(this::clientPaused));
         }
         if (isIdle(current)) {
             borrower.offer();
         }
+    }
+
+    private void accountForMemory() {
+        if (requestMemory.isWaiting()) {
+            memoryWait.start(state.view(null).settings().timeout());
+        } else {
+            memoryWait.stop();
+        }
+        long ofRequests = reader.heapBytes()
+                + targets.heldBytes()
+                + (current instanceof Busy busy ? busy.execution.heapBytes() : 0);
+        long ofAnswers = output.size() + client.heldBytes();
+        memory.report(
+                OWN_BYTES + state.heapBytes() + journal.heapBytes() + requestMemory.uncovered(ofRequests) + ofAnswers);
+    }
+
+    @Override
+    public void granted() {
+        loop.runOnContext(_ -> handle(() -> {}));
+    }
+
+    @Override
+    public void evict() {
+        loop.runOnContext(_ -> handle(() -> {
+            LOG.warnf("Closing the session that holds most of the memory for clients: role=%s", startup.role());
+            end(current instanceof Busy busy ? busy.execution.endingError(MemoryBudget.EVICTED) : MemoryBudget.EVICTED);
+        }));
     }
 
     private static boolean isIdle(State state) {
@@ -383,7 +424,6 @@ final class Session implements Link.Listener, Target.Owner {
         if (thin != null) {
             borrower.retain();
             output.release();
-            reader.releaseMemory();
             current = new Passing(thin);
             lastStatement.sent(thin.request());
             activityText.busy();
@@ -479,6 +519,7 @@ final class Session implements Link.Listener, Target.Owner {
 
     private void becomeReady(Transaction transaction, boolean tellsClient) {
         current = new Ready(transaction);
+        reader.releaseMemory();
         reader.requestEnded(!(transaction instanceof Transaction.Block));
         if (transaction instanceof Transaction.None && !isLocal) {
             activityText.idle();
@@ -645,10 +686,10 @@ final class Session implements Link.Listener, Target.Owner {
         borrower.close(isIdle(last));
         targets.close(!(last instanceof Busy));
         count(null);
-        reader.releaseMemory();
+        memoryWait.stop();
+        memory.close();
         journal.clear();
         blockWatch.clear();
-        state.statements().close();
         shared.registry().remove(this);
         client.close();
     }

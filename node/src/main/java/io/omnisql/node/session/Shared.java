@@ -5,7 +5,7 @@ import io.omnisql.node.session.backend.BackendPools;
 import io.omnisql.node.session.backend.CodeCache;
 import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.backend.SessionsView;
-import io.omnisql.node.session.routing.MemoryBudget;
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.postgres.login.ClientSettings;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +19,14 @@ record Shared(
         @Nullable BackendPools pools,
         CodeCache.All code,
         SessionsView sessionsView,
-        MemoryBudget statementMemory,
-        MemoryBudget requestMemory,
-        MemoryBudget journalMemory,
+        MemoryBudget memory,
         AtomicReference<RequestListener> listener) {
-    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-
-    /** Requests get the smaller budget, because a request takes several times its size until it is answered. */
-    Shared(Servers servers, ClientSettings defaults, SessionRegistry registry, @Nullable BackendPools pools) {
+    Shared(
+            Servers servers,
+            ClientSettings defaults,
+            SessionRegistry registry,
+            MemoryBudget memory,
+            @Nullable BackendPools pools) {
         this(
                 servers,
                 defaults,
@@ -34,9 +34,7 @@ record Shared(
                 pools,
                 new CodeCache.All(),
                 new SessionsView(),
-                new MemoryBudget(HEAP_BYTES / 6),
-                new MemoryBudget(HEAP_BYTES / 10),
-                new MemoryBudget(HEAP_BYTES / 16),
+                memory,
                 new AtomicReference<>(new RequestListener() {}));
     }
 

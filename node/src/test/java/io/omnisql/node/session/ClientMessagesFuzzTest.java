@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.omnisql.node.Fuzzer;
-import io.omnisql.node.session.routing.MemoryBudget;
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.node.session.routing.PreparedStatements;
 import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.routing.RequestMemory;
 import io.omnisql.node.session.routing.RequestReader;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
@@ -131,8 +132,8 @@ public class ClientMessagesFuzzTest {
 
     /** The statements up to the end of the last complete request, if the bytes arrive in pieces of this size. */
     private static List<Statement> executed(Buffer bytes, int pieceBytes) {
-        var budget = new MemoryBudget(1 << 20);
-        var reader = new RequestReader(new PreparedStatements(budget), budget, DEFAULTS);
+        var memory = new MemoryBudget(4 << 20).open();
+        var reader = new RequestReader(new PreparedStatements(memory), new RequestMemory(memory, false), DEFAULTS);
         List<Statement> statements = new ArrayList<>();
         int complete = 0;
         try {

@@ -62,6 +62,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScriptedCluster implements AutoCloseable {
     static final int CLIENTS_MAX = 12;
+    private static final long MEMORY_BYTES = 128 << 20;
 
     /** What the leader answers to {@link Primary#mayAnswer}. */
     volatile boolean mayAnswer = true;
@@ -99,6 +100,7 @@ final class ScriptedCluster implements AutoCloseable {
     private final NetClient peers = vertx.createNetClient();
     private final Set<NetSocket> links = ConcurrentHashMap.newKeySet();
     private final UnixDomainSocketAddress socket;
+    private final long memoryBytes;
     private final QueryPool queries;
     private final List<Node> nodes;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -113,17 +115,22 @@ final class ScriptedCluster implements AutoCloseable {
 
     ScriptedCluster(PlainPostgres postgres, @Nullable Encryption encryption, @Nullable RouterSecret secret)
             throws SQLException {
-        this(postgres, encryption, secret, 100, FREQUENT_LOGINS);
+        this(postgres, encryption, secret, 100, FREQUENT_LOGINS, MEMORY_BYTES);
     }
 
     /** A cluster whose clients share this many backends at each node. */
     static ScriptedCluster withBackends(PlainPostgres postgres, int backendsMax) throws SQLException {
-        return new ScriptedCluster(postgres, null, null, backendsMax, FREQUENT_LOGINS);
+        return new ScriptedCluster(postgres, null, null, backendsMax, FREQUENT_LOGINS, MEMORY_BYTES);
     }
 
     /** A cluster with free places that takes any login for a frequent one, however slow the machine is. */
     static ScriptedCluster withFrequentLogins(PlainPostgres postgres) throws SQLException {
-        return new ScriptedCluster(postgres, null, null, 10, 1);
+        return new ScriptedCluster(postgres, null, null, 10, 1, MEMORY_BYTES);
+    }
+
+    /** A cluster whose nodes have this much memory for clients. */
+    static ScriptedCluster withMemory(PlainPostgres postgres, long bytes) throws SQLException {
+        return new ScriptedCluster(postgres, null, null, 100, FREQUENT_LOGINS, bytes);
     }
 
     private ScriptedCluster(
@@ -131,8 +138,10 @@ final class ScriptedCluster implements AutoCloseable {
             @Nullable Encryption encryption,
             @Nullable RouterSecret secret,
             int backendsMax,
-            int frequentLogins)
+            int frequentLogins,
+            long memoryBytes)
             throws SQLException {
+        this.memoryBytes = memoryBytes;
         try (Connection superuser = postgres.connectAsSuperuser("postgres")) {
             String folder =
                     TestCluster.query(superuser, "SHOW unix_socket_directories").getFirst();
@@ -350,6 +359,7 @@ final class ScriptedCluster implements AutoCloseable {
                     backendsMax,
                     frequentLogins,
                     4,
+                    memoryBytes,
                     secret,
                     () -> HbaRules.DEFAULT);
             server = new PgServer(vertx, settings, encryption, this, new ClientLog());

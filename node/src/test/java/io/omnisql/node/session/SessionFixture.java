@@ -24,11 +24,20 @@ final class SessionFixture implements AutoCloseable {
     private final Connection superuser;
     private final List<WireClient> clients = new ArrayList<>();
 
+    /** Starts the nodes. */
+    interface Nodes {
+        ScriptedCluster on(PlainPostgres postgres) throws SQLException;
+    }
+
     SessionFixture(String schema) throws IOException, SQLException {
+        this(schema, postgres -> new ScriptedCluster(postgres, null));
+    }
+
+    SessionFixture(String schema, Nodes nodes) throws IOException, SQLException {
         postgres = ScriptedCluster.startPostgres();
         superuser = postgres.connectAsSuperuser(TestCluster.DATABASE);
         postgres.execute(schema);
-        cluster = new ScriptedCluster(postgres, null);
+        cluster = nodes.on(postgres);
     }
 
     /** A client of the follower. */

@@ -132,7 +132,15 @@ public final class BackendMessage {
 
     /** One of these fields; empty if there is none. */
     public static String field(Buffer message, char code) {
-        return fields(message).getOrDefault(code, "");
+        int at = Frames.HEADER_BYTES;
+        while (at < message.length() && message.getByte(at) != 0) {
+            String value = text(message, at + 1);
+            if (message.getUnsignedByte(at) == code) {
+                return value;
+            }
+            at += value.length() + 2;
+        }
+        return "";
     }
 
     /** The SQLSTATE of an ErrorResponse or NoticeResponse. */

@@ -64,6 +64,9 @@ public record Statement(
     /** The text of a Parse message without a statement. */
     public static final Statement EMPTY = of(Kind.SESSION, Set.of());
 
+    private static final int OVERHEAD_BYTES = 256;
+    private static final int NAME_BYTES = 96;
+
     private static final Set<String> MAY_INSERT_NOTHING =
             Set.of("nothing", "select", "merge", "limit", "offset", "fetch", "except", "intersect");
 
@@ -174,6 +177,21 @@ public record Statement(
     /** See {@link Names#customSettings}. */
     public Set<String> customSettings() {
         return names.customSettings;
+    }
+
+    /** About the memory that it uses. */
+    public long heapBytes() {
+        long texts = name.length()
+                + (value == null ? 0L : value.length())
+                + (long) Integer.BYTES * names.words.codes().length;
+        for (String hint : hints.values()) {
+            texts += NAME_BYTES + hint.length();
+        }
+        int others = names.routines.size()
+                + names.customSettings.size()
+                + names.footprint.settings().size()
+                + names.footprint.localSettings().size();
+        return OVERHEAD_BYTES + texts + (long) NAME_BYTES * others + (body == null ? 0 : body.heapBytes());
     }
 
     /** Whether it has the trait. */

@@ -15,6 +15,7 @@ import io.omnisql.node.api.insights.InsightsRequest;
 import io.omnisql.node.api.insights.PlanRequest;
 import io.omnisql.node.api.shards.ShardReport;
 import io.omnisql.node.cluster.membership.Reply;
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.server.Names;
 import io.vertx.core.http.HttpServerRequest;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class Console {
     private static final int LOGIN_BYTES_MAX = 4 << 10;
     private static final int BODY_BYTES_MAX = 1 << 20;
-    private static final int BODIES_BYTES_MAX = 8 << 20;
+    private static final int LOGINS_BYTES_MAX = 8 << 20;
     private static final int RESULT_BYTES_MAX = 64 << 20;
     private static final Duration BODY_READ_MAX = Duration.ofSeconds(30);
     private static final Duration OPENING_MAX = Duration.ofSeconds(15);
@@ -45,9 +46,10 @@ final class Console {
     private final ServerActivity activity;
     private final BrowserSessions sessions = new BrowserSessions();
     /** Separate, so that clients without a password cannot take the memory of the others. */
-    private final RequestBodies logins = new RequestBodies(BODIES_BYTES_MAX, LOGIN_BYTES_MAX, BODY_READ_MAX);
+    private final RequestBodies logins =
+            new RequestBodies(new MemoryBudget(LOGINS_BYTES_MAX), LOGIN_BYTES_MAX, BODY_READ_MAX);
 
-    private final RequestBodies bodies = new RequestBodies(BODIES_BYTES_MAX, BODY_BYTES_MAX, BODY_READ_MAX);
+    private final RequestBodies bodies;
 
     /** How a call confirms that the role of its session still has the same password. */
     enum Check {
@@ -88,6 +90,7 @@ final class Console {
     Console(OwnNode own, SqlService service, ClusterWatch cluster, Insights insights) {
         this.own = own;
         this.service = service;
+        this.bodies = new RequestBodies(service.memory(), BODY_BYTES_MAX, BODY_READ_MAX);
         this.cluster = cluster;
         this.insights = insights;
         this.clients = new RoleClients(own.facts().sqlServer());

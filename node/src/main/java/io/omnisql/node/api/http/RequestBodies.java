@@ -1,24 +1,26 @@
 package io.omnisql.node.api.http;
 
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.postgres.protocol.SqlState;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the bodies of requests, and bounds the heap that they use together until their requests are answered. Thread-safe. */
+/** Reads the bodies of requests, and reserves the memory that they need until their requests are answered. Thread-safe. */
 public final class RequestBodies {
 
-    private final long bytesMax;
+    /** A body becomes texts, then messages, and then what its session keeps. */
+    static final int COPIES = 4;
+
+    private final MemoryBudget budget;
     private final int bodyBytesMax;
     private final Duration readMax;
-    private final AtomicLong held = new AtomicLong();
 
-    /** A request fails with 53200 beyond the limit for all bodies, with 54000 beyond that for one, and with 08006 after the time. */
-    public RequestBodies(long bytesMax, int bodyBytesMax, Duration readMax) {
-        this.bytesMax = bytesMax;
+    /** A request fails with 53200 if the budget has no room now, with 54000 if it never has or beyond the limit, and with 08006 after the time. */
+    public RequestBodies(MemoryBudget budget, int bodyBytesMax, Duration readMax) {
+        this.budget = budget;
         this.bodyBytesMax = bodyBytesMax;
         this.readMax = readMax;
     }
@@ -30,11 +32,6 @@ public final class RequestBodies {
         Buffer next() throws IOException;
     }
 
-    /** The memory that all open bodies use, in bytes. */
-    long heldBytes() {
-        return held.get();
-    }
-
     /** Opens an empty body for one request. */
     public Body open() {
         return new Body();
@@ -42,21 +39,21 @@ public final class RequestBodies {
 
     /** One body. Its memory counts until it is closed. Not thread-safe. */
     public final class Body implements AutoCloseable {
-        private byte[] bytes = new byte[0];
+        private final MemoryBudget.Account account = budget.open();
 
         private Body() {}
 
         /** Reads the whole body, whose length the client may have announced. Blocks. */
         public byte[] read(Chunks from, @Nullable Long length) throws RequestRefused {
             long deadline = System.nanoTime() + readMax.toNanos();
-            reserve(length == null ? 0 : length);
+            byte[] bytes = grown(new byte[0], length == null ? 0 : length);
             int size = 0;
             try {
                 for (Buffer chunk = from.next(); chunk != null; chunk = from.next()) {
                     if (System.nanoTime() - deadline > 0) {
                         throw new RequestRefused(SqlState.CONNECTION_FAILURE, "the body did not arrive in time");
                     }
-                    reserve((long) size + chunk.length());
+                    bytes = grown(bytes, (long) size + chunk.length());
                     chunk.getBytes(bytes, size);
                     size += chunk.length();
                 }
@@ -66,29 +63,36 @@ public final class RequestBodies {
             }
         }
 
-        private void reserve(long size) throws RequestRefused {
+        private byte[] grown(byte[] bytes, long size) throws RequestRefused {
             if (size <= bytes.length) {
-                return;
+                return bytes;
             }
             if (size > bodyBytesMax) {
                 throw new RequestRefused(
                         SqlState.PROGRAM_LIMIT_EXCEEDED, "the body has more than " + bodyBytesMax + " bytes");
             }
             int capacity = Math.clamp(2L * bytes.length, (int) size, bodyBytesMax);
-            int more = capacity - bytes.length;
-            if (held.addAndGet(more) > bytesMax) {
-                held.addAndGet(-more);
-                throw RequestRefused.tryAgain(
-                        SqlState.OUT_OF_MEMORY,
-                        "the requests in progress use all memory that this node allows for them");
+            reserve((long) COPIES * (capacity - bytes.length));
+            return Arrays.copyOf(bytes, capacity);
+        }
+
+        /** Reserves further memory for what the body becomes. */
+        void reserve(long more) throws RequestRefused {
+            long total = account.reserved() + more;
+            if (!budget.canEverReserve(total)) {
+                throw new RequestRefused(
+                        SqlState.PROGRAM_LIMIT_EXCEEDED,
+                        "the request needs more memory than this node has for clients");
             }
-            bytes = Arrays.copyOf(bytes, capacity);
+            if (!account.makeRoomFor(more) || !account.tryReserve(total)) {
+                throw RequestRefused.tryAgain(
+                        SqlState.OUT_OF_MEMORY, "the node's memory for clients has no room for the request");
+            }
         }
 
         @Override
         public void close() {
-            held.addAndGet(-bytes.length);
-            bytes = new byte[0];
+            account.close();
         }
     }
 }

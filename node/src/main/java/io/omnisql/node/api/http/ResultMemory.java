@@ -1,18 +1,18 @@
 package io.omnisql.node.api.http;
 
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
-import java.util.concurrent.atomic.AtomicLong;
 
-/** Bounds the memory for the results of one request, and of all requests together. Thread-safe; never blocks. */
+/** Bounds the memory for the results of one request, and takes it from the budget. Thread-safe; never blocks. */
 public final class ResultMemory {
-    private final long bytesMax;
-    private final int resultBytesMax;
-    private final AtomicLong held = new AtomicLong();
+    private static final int STEP_BYTES = 16 << 10;
 
-    /** One result of the maximum size always fits, even if {@code bytesMax} is smaller. */
-    ResultMemory(long bytesMax, int resultBytesMax) {
-        this.bytesMax = Math.max(bytesMax, resultBytesMax);
+    private final MemoryBudget budget;
+    private final int resultBytesMax;
+
+    ResultMemory(MemoryBudget budget, int resultBytesMax) {
+        this.budget = budget;
         this.resultBytesMax = resultBytesMax;
     }
 
@@ -21,17 +21,17 @@ public final class ResultMemory {
         return new Claim(resultBytesMax);
     }
 
-    /** Opens an empty claim that may exceed the usual limit of a request, up to this size and to half of all memory. */
+    /** Opens an empty claim that may exceed the usual limit of a request, up to this size and to a quarter of the budget. */
     Claim largeClaim(int largeBytesMax) {
-        return new Claim(Math.max(resultBytesMax, Math.min(largeBytesMax, bytesMax / 2)));
+        return new Claim(Math.max(resultBytesMax, Math.min(largeBytesMax, budget.bytesMax() / 4)));
     }
 
     /** The memory of one request's results. It counts until the claim is closed. */
     public final class Claim implements AutoCloseable {
         private final long claimBytesMax;
+        private final MemoryBudget.Account account = budget.open();
         private long bytes;
         private boolean isAboveLimit;
-        private boolean isClosed;
 
         private Claim(long claimBytesMax) {
             this.claimBytesMax = claimBytesMax;
@@ -40,11 +40,11 @@ public final class ResultMemory {
         /** Reserves more bytes, or returns false. */
         public synchronized boolean reserve(int more) {
             isAboveLimit = bytes + more > claimBytesMax;
-            if (isClosed || isAboveLimit) {
+            if (isAboveLimit || !account.tryReserve(Math.ceilDiv(bytes + more, STEP_BYTES) * STEP_BYTES)) {
                 return false;
             }
             bytes += more;
-            return held.addAndGet(more) <= bytesMax;
+            return true;
         }
 
         /** The error for a request whose reservation failed. It asks for a retry only if the request had no effect. */
@@ -57,14 +57,12 @@ public final class ResultMemory {
             }
             return SqlError.of(
                     isCommitted ? SqlState.PROGRAM_LIMIT_EXCEEDED : SqlState.OUT_OF_MEMORY,
-                    "the results of the requests in progress use all memory that this node allows for them");
+                    "the node's memory for clients has no room for the results");
         }
 
         @Override
         public synchronized void close() {
-            isClosed = true;
-            held.addAndGet(-bytes);
-            bytes = 0;
+            account.close();
         }
     }
 }

@@ -4,7 +4,6 @@ import io.omnisql.node.api.client.SqlWithParameters;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.server.Names;
-import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,8 +17,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamContext;
 import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Converts a request into a {@link SqlCall}. Refuses unknown fields, because a misspelt one could change what it does. */
@@ -45,18 +46,24 @@ record SqlCallReader(Duration defaultTimeout) {
     /** PostgreSQL truncates a longer name, perhaps to that of another database. */
     private static final int NAME_BYTES_MAX = 63;
 
-    private static final int PLAIN_SCALE_MAX = 400;
+    /** The memory of the objects for one value. */
+    private static final int VALUE_BYTES = 96;
+
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|min|m)");
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .build();
 
     /** The headers that can replace fields of the body. */
     record Headers(@Nullable String readLevel, @Nullable String idempotencyKey) {}
 
-    SqlCall read(byte[] body, Headers headers) throws RequestRefused {
-        SqlRequest request = parsed(body);
+    /** Reserves memory beyond that for the bytes of the body. */
+    interface Memory {
+        void reserve(long bytes) throws RequestRefused;
+    }
+
+    SqlCall read(byte[] body, Headers headers, Memory memory) throws RequestRefused {
+        SqlRequest request = parsed(body, memory);
         String level = one("read level", request.readLevel(), headers.readLevel);
         long notBefore = Objects.requireNonNullElse(request.notBefore(), 0L);
         if (notBefore < 0) {
@@ -73,8 +80,9 @@ record SqlCallReader(Duration defaultTimeout) {
                 timeout(request.timeout()));
     }
 
-    private static SqlRequest parsed(byte[] body) throws RequestRefused {
+    private static SqlRequest parsed(byte[] body, Memory memory) throws RequestRefused {
         try {
+            memory.reserve(bytesOfValues(body));
             SqlRequest request = MAPPER.readValue(body, SqlRequest.class);
             if (request == null) {
                 throw RequestRefused.malformed("the body must be a JSON object");
@@ -83,6 +91,27 @@ record SqlCallReader(Duration defaultTimeout) {
         } catch (JacksonException e) {
             throw RequestRefused.malformed(JsonProblem.of(e));
         }
+    }
+
+    /** The memory for the values that become objects of their own. An array or object among the parameters is only one text. */
+    private static long bytesOfValues(byte[] body) {
+        long bytes = 0;
+        try (JsonParser in = MAPPER.createParser(body)) {
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                bytes += VALUE_BYTES
+                        + (token == JsonToken.VALUE_NUMBER_FLOAT
+                                ? Parameter.decimal(in.getDecimalValue()).length()
+                                : 0);
+                TokenStreamContext outer =
+                        token.isStructStart() ? in.streamReadContext().getParent() : null;
+                if (outer != null
+                        && outer.inArray()
+                        && "parameters".equals(outer.getParent().currentName())) {
+                    in.skipChildren();
+                }
+            }
+        }
+        return bytes;
     }
 
     private static @Nullable String one(String what, @Nullable String inBody, @Nullable String inHeader)
@@ -189,7 +218,7 @@ record SqlCallReader(Duration defaultTimeout) {
         return statements;
     }
 
-    private static SqlWithParameters statement(@Nullable String sql, @Nullable List<JsonNode> values)
+    private static SqlWithParameters statement(@Nullable String sql, @Nullable List<@Nullable Parameter> values)
             throws RequestRefused {
         if (sql == null) {
             throw RequestRefused.malformed("a statement needs its text in sql");
@@ -198,24 +227,10 @@ record SqlCallReader(Duration defaultTimeout) {
         if (values != null && values.size() > PARAMETERS_MAX) {
             throw RequestRefused.malformed("a statement has at most " + PARAMETERS_MAX + " parameters");
         }
-        for (JsonNode value : values == null ? List.<JsonNode>of() : values) {
-            parameters.add(parameter(value));
+        for (Parameter value : Objects.requireNonNullElse(values, List.<Parameter>of())) {
+            parameters.add(value == null ? null : stored(value.text()));
         }
         return new SqlWithParameters(stored(sql), parameters);
-    }
-
-    /** Sends every value as text. PostgreSQL infers the type from the statement. */
-    private static @Nullable String parameter(@Nullable JsonNode value) throws RequestRefused {
-        return value == null || value.isNull() ? null : stored(text(value));
-    }
-
-    private static String text(JsonNode value) {
-        if (value.isBigDecimal()) {
-            BigDecimal number = value.decimalValue();
-            // Integer columns accept 1000 but not 1e3. However, 1e999999999 must not become a gigabyte of zeros.
-            return Math.abs(number.scale()) <= PLAIN_SCALE_MAX ? number.toPlainString() : number.toString();
-        }
-        return value.isValueNode() ? value.asString() : value.toString();
     }
 
     /** Returns the text if PostgreSQL can store it unchanged. */

@@ -5,12 +5,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** The body of a request, not checked yet. docs/openapi.yaml describes the fields. */
 record SqlRequest(
         @Nullable String sql,
-        @Nullable List<JsonNode> parameters,
+        @Nullable List<@Nullable Parameter> parameters,
         @Nullable List<Statement> statements,
         @JsonProperty("read_level") @Nullable String readLevel,
         @JsonProperty("not_before") @Nullable Long notBefore,
@@ -20,7 +19,7 @@ record SqlRequest(
         @JsonProperty("idempotency_key") @Nullable String idempotencyKey,
         @Nullable String database) {
     /** One statement of several. */
-    record Statement(@Nullable String sql, @Nullable List<JsonNode> parameters) {
+    record Statement(@Nullable String sql, @Nullable List<@Nullable Parameter> parameters) {
         @JsonCreator(mode = JsonCreator.Mode.PROPERTIES)
         Statement {}
 

@@ -7,6 +7,7 @@ import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.Result;
 import io.omnisql.node.api.client.TransactionEnd;
 import io.omnisql.node.session.PgServer;
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.login.ReadLevel;
@@ -45,19 +46,14 @@ public final class SqlService implements AutoCloseable {
     private final ReadLevel defaultLevel;
     private final Duration defaultTimeout;
 
-    /**
-     * Creates a service with the defaults for requests that specify no read level or timeout.
-     *
-     * @param bytesMax memory for the bodies of all requests, and as much again for their results; beyond it, requests fail with 53200.
-     *     One body and one result of the maximum size always fit
-     */
-    public SqlService(PgServer server, ReadLevel defaultLevel, Duration defaultTimeout, long bytesMax) {
+    /** Creates a service with the defaults for requests that specify no read level or timeout. */
+    public SqlService(PgServer server, ReadLevel defaultLevel, Duration defaultTimeout) {
         this.server = server;
         this.passwords =
                 new Passwords(server::localVerifier, server::verifier, server.passwordAttempts(), new SecureRandom());
-        this.bodies = new RequestBodies(Math.max(bytesMax, BODY_BYTES_MAX), BODY_BYTES_MAX, BODY_READ_MAX);
+        this.bodies = new RequestBodies(server.memory(), BODY_BYTES_MAX, BODY_READ_MAX);
         this.pool = new ClientPool(server, SESSION_LIFETIME);
-        this.memory = new ResultMemory(bytesMax, RESULT_BYTES_MAX);
+        this.memory = new ResultMemory(server.memory(), RESULT_BYTES_MAX);
         this.defaultLevel = defaultLevel;
         this.defaultTimeout = defaultTimeout;
     }
@@ -125,6 +121,11 @@ public final class SqlService implements AutoCloseable {
         return places::release;
     }
 
+    /** The budget for the memory of all clients. */
+    public MemoryBudget memory() {
+        return server.memory();
+    }
+
     /** Opens a claim on the memory for results, of at most this size. A small heap allows less. */
     public ResultMemory.Claim claimMemory(int bytesMax) {
         return memory.largeClaim(bytesMax);
@@ -134,7 +135,7 @@ public final class SqlService implements AutoCloseable {
     ResponseBody execute(Authenticated caller, BodyStream stream, @Nullable Long length, SqlCallReader.Headers headers)
             throws RequestRefused {
         try (RequestBodies.Body body = bodies.open()) {
-            SqlCall call = new SqlCallReader(defaultTimeout).read(body.read(stream, length), headers);
+            SqlCall call = new SqlCallReader(defaultTimeout).read(body.read(stream, length), headers, body::reserve);
             HttpRules.checkDatabase(caller.rules, caller.client, call.database());
             try (Place _ = admit()) {
                 return execute(caller.login, call);

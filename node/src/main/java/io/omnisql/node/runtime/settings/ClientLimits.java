@@ -39,6 +39,11 @@ public record ClientLimits(int clients, int unauthenticated) {
         return of(chosen, maxConnections, hasTls, heap, files);
     }
 
+    /** The memory that all clients together may make this process keep. The rest of the heap is for the log, backups and garbage. */
+    public static long memoryBytes() {
+        return Runtime.getRuntime().maxMemory() / 5 * 3;
+    }
+
     static ClientLimits of(
             Optional<Integer> chosen, Optional<Integer> maxConnections, boolean hasTls, long heapBytes, long files) {
         // A backend of another node's client needs two sockets.

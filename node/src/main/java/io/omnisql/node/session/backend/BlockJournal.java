@@ -1,7 +1,7 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.routing.MemoryBudget;
+import io.omnisql.node.session.memory.MemoryBudget.Account;
 import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.PlainRequest;
 import io.omnisql.node.session.routing.Prepared;
@@ -58,7 +58,7 @@ public final class BlockJournal {
     }
 
     private final PreparedStatements statements;
-    private final MemoryBudget budget;
+    private final Account memory;
     private final MessageDigest answer = sha256();
     private final List<Entry> entries = new ArrayList<>();
     /** How the block has found the prepared statements that it defines or drops. */
@@ -68,15 +68,15 @@ public final class BlockJournal {
     private @Nullable ClientSettings settings;
 
     private @Nullable Entry open;
-    private long reservedBytes;
+    private long heapBytes;
     private long answerBytes;
     private long beginNanos;
     private long answerNanos;
 
-    /** The budget is for the journals of all sessions. */
-    public BlockJournal(PreparedStatements statements, MemoryBudget budget) {
+    /** The journal grows only while the session's account has room. */
+    public BlockJournal(PreparedStatements statements, Account memory) {
         this.statements = statements;
-        this.budget = budget;
+        this.memory = memory;
     }
 
     /** An attempt at a request begins. It is recorded if it opens a block or continues the recorded one, and is wanted. */
@@ -130,7 +130,7 @@ public final class BlockJournal {
             List<Statement> executed, boolean mayTakeSnapshot, Control.@Nullable Start start, Buffer bytes) {
         Entry entry = open;
         // The bytes count twice, because the statements have their words.
-        if (entry == null || !reserve(2L * bytes.length() + OVERHEAD_BYTES * (executed.size() + 1L))) {
+        if (entry == null || !grow(2L * bytes.length() + OVERHEAD_BYTES * (executed.size() + 1L))) {
             open = null;
             return;
         }
@@ -142,9 +142,9 @@ public final class BlockJournal {
         entry.mayTakeSnapshot |= mayTakeSnapshot;
     }
 
-    private boolean reserve(long bytes) {
-        boolean fits = reservedBytes + bytes <= MEMORY_BYTES_MAX && budget.tryReserve(bytes);
-        reservedBytes += fits ? bytes : 0;
+    private boolean grow(long bytes) {
+        boolean fits = heapBytes + bytes <= MEMORY_BYTES_MAX && memory.hasRoomFor(bytes);
+        heapBytes += fits ? bytes : 0;
         return fits;
     }
 
@@ -188,10 +188,14 @@ public final class BlockJournal {
         }
     }
 
-    /** Forgets the block, and gives its memory back. */
+    /** About the memory that it uses. */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Forgets the block. */
     public void clear() {
-        budget.add(-reservedBytes);
-        reservedBytes = 0;
+        heapBytes = 0;
         answerBytes = 0;
         entries.clear();
         statementsBefore.clear();

@@ -50,6 +50,11 @@ final class CountedLink implements Link {
     }
 
     @Override
+    public long heldBytes() {
+        return member.heldBytes();
+    }
+
+    @Override
     public void setPaused(boolean isPaused) {
         member.setPaused(isPaused);
     }

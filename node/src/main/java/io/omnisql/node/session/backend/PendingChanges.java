@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingChanges {
     private static final int NAMES_MAX = 1_000;
+    private static final int NAME_BYTES = 128;
     private static final int DEFERRED_WORDS_MAX = 10_000;
 
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
@@ -96,6 +97,10 @@ final class PendingChanges {
     /** Whether there is nothing to survey or to look up. */
     boolean isEmpty() {
         return traits.isEmpty() && !hasReport && pin == null && !hasRunning() && !hasDeferred();
+    }
+
+    long heapBytes() {
+        return (long) Integer.BYTES * (running.size() + deferred.size()) + (long) NAME_BYTES * customNames.size();
     }
 
     boolean hasRunning() {

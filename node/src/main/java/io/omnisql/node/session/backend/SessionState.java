@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionState {
     private static final String FIND_SLOT = """
             SELECT true FROM pg_catalog.pg_replication_slots WHERE database OPERATOR(pg_catalog.=) pg_catalog.current_database() LIMIT 1""";
+    private static final int SETTING_BYTES = 64;
     private static final Duration SURVEY_MAX = Duration.ofSeconds(30);
     private static final String KEY = ClientSettings.PREFIX + ClientSettings.IDEMPOTENCY_KEY;
     private static final Set<Trait> OF_CURSORS = Set.of(Trait.SEQUENCE, Trait.SLOT);
@@ -93,6 +94,7 @@ public final class SessionState {
     /** Whether the last target has refused a prepared statement. */
     private boolean hasRefusedStatements;
 
+    private long settingsBytes;
     private long writtenIndex;
     private long seenIndex;
 
@@ -137,6 +139,11 @@ public final class SessionState {
                 pin() != null ? home : holder,
                 isReadOnly,
                 isSerializable);
+    }
+
+    /** About the memory of the settings and prepared statements. */
+    public long heapBytes() {
+        return settingsBytes + statements.heapBytes() + pending.heapBytes();
     }
 
     /** The prepared statements. */
@@ -554,7 +561,20 @@ public final class SessionState {
 
     private void reportsChanged() {
         dialect = Dialect.of(reported);
+        settingsChanged();
+    }
+
+    private void settingsChanged() {
         parseSettings.update(reported, changed);
+        settingsBytes = bytesOf(changed) + bytesOf(reported) + bytesOf(basics);
+    }
+
+    private static long bytesOf(Map<String, String> values) {
+        long bytes = 0;
+        for (Map.Entry<String, String> value : values.entrySet()) {
+            bytes += SETTING_BYTES + value.getKey().length() + value.getValue().length();
+        }
+        return bytes;
     }
 
     /** PostgreSQL has defined a statement at this target, or has dropped it if the definition is null. */
@@ -867,7 +887,7 @@ public final class SessionState {
         }
         holder = holderNow;
         changed = now;
-        parseSettings.update(reported, now);
+        settingsChanged();
         target.setSettings(now);
         return adopt(survey.basics());
     }

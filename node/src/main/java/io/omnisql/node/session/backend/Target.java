@@ -5,7 +5,6 @@ import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;
-import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -23,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +104,8 @@ public final class Target {
     private @Nullable Showing showing;
     private boolean showsOwnStatement;
     private boolean isOpen;
+    private boolean isHeldUp;
+    private long notifications;
     private long appliedIndex;
     private long catalogVersion = Replication.CATALOG_CHANGING;
 
@@ -240,7 +242,7 @@ public final class Target {
     @SuppressWarnings("ReferenceEquality") // An equal one may be a later one.
     private void hold(Showing earlier, Buffer messages) {
         if (earlier.waiting.size() == 0) {
-            long _ = Stages.schedule(loop, earlier.limit, () -> {
+            Runnable _ = afterSilence(earlier.limit, () -> {
                 if (showing == earlier) {
                     owner.handle(() -> lose(new Loss(true, true, null, null)));
                 }
@@ -321,7 +323,14 @@ public final class Target {
         return showing != null || (link != null && link.isFull());
     }
 
+    /** About the memory of its link, and of the answers that it has not passed on. */
+    long heldBytes() {
+        long collected = call == null ? 0 : Math.min(call.bytes, call.bytesMax);
+        return loss != null || link == null ? 0 : link.heldBytes() + answers.unread() + collected;
+    }
+
     void setPaused(boolean isPaused) {
+        isHeldUp = isPaused;
         if (link != null && loss == null) {
             link.setPaused(isPaused);
         }
@@ -386,8 +395,23 @@ public final class Target {
     }
 
     private Future<Answer> limited(Future<Answer> answer, Duration limit) {
-        long timer = Stages.schedule(loop, limit, () -> owner.handle(() -> lose(Loss.STALLED)));
-        return answer.andThen(ignored -> loop.owner().cancelTimer(timer));
+        Runnable stop = afterSilence(limit, () -> owner.handle(() -> lose(Loss.STALLED)));
+        return answer.andThen(_ -> stop.run());
+    }
+
+    /**
+     * Runs the task after the limit, and returns what cancels that. PostgreSQL sends all notifications before it reads on, at the pace of the
+     * client, so the limit begins again while they flow or wait.
+     */
+    private Runnable afterSilence(Duration limit, Runnable task) {
+        var seen = new AtomicLong(notifications);
+        long timer = loop.owner().setPeriodic(Math.max(1, limit.toMillis()), id -> {
+            if (loss != null || (seen.getAndSet(notifications) == notifications && !isHeldUp)) {
+                loop.owner().cancelTimer(id);
+                task.run();
+            }
+        });
+        return () -> loop.owner().cancelTimer(timer);
     }
 
     /** Returns whether the taker of {@link #pass} has taken these bytes. */
@@ -427,6 +451,7 @@ public final class Target {
 
     private void take() {
         char type = answers.type();
+        notifications += type == 'A' ? 1 : 0;
         if (type == 'S' && answers.isFirst()) {
             noteReport(answers.bytes());
         }

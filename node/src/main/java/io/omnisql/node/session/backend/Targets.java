@@ -257,6 +257,15 @@ public final class Targets {
         }
     }
 
+    /** About the memory of what is under way to and from the targets. */
+    public long heldBytes() {
+        long bytes = 0;
+        for (Target target : bySite.values()) {
+            bytes += target.heldBytes();
+        }
+        return bytes;
+    }
+
     /** Stops or resumes reading answers. */
     public void setPaused(boolean isPaused) {
         for (Target target : bySite.values()) {

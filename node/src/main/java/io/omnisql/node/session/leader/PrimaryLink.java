@@ -4,6 +4,7 @@ import io.omnisql.node.replication.FailureCauses;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.login.ReadLevel;
@@ -67,6 +68,7 @@ final class PrimaryLink implements Link {
     /** Answers wait until this has completed. */
     private Future<?> barrier = Future.succeededFuture();
 
+    private int delayedBytes;
     private int processId;
 
     private State state = State.OPEN;
@@ -144,6 +146,17 @@ final class PrimaryLink implements Link {
     @Override
     public boolean isFull() {
         return state != State.CLOSED && (!admission.isComplete() || postgres.isFull());
+    }
+
+    @Override
+    public long heldBytes() {
+        WatchedCommit watched = running == null ? null : running.watched;
+        return postgres.heldBytes()
+                + requests.unread()
+                + answers.unread()
+                + toClient.size()
+                + delayedBytes
+                + (watched == null ? 0 : watched.heldBytes());
     }
 
     @Override
@@ -360,6 +373,7 @@ final class PrimaryLink implements Link {
         }
         var held = new Outbox();
         held.add(toClient.take());
+        delayedBytes = held.size();
         barrier = isDecided ? confirmed : confirmed.compose(_ -> Stages.onLoop(loop, startBarrier()));
         setPaused(isPaused);
         var _ = barrier.onFailure(cause -> failBarrier(cause, confirmed.failed() && tenure.isCurrent()))
@@ -416,6 +430,7 @@ final class PrimaryLink implements Link {
             stall.stop();
         }
         isWithinAnswer = isCut;
+        delayedBytes = 0;
         CompletableFuture<Void> ended = status == 'I' ? takeTransaction() : null;
         if (listener != null) {
             listener.received(out.take()); // May begin the next transaction.
@@ -504,6 +519,9 @@ final class PrimaryLink implements Link {
             }
             toPostgres.flush(postgres::write);
             release();
+            if (heldBytes() >= MemoryBudget.STEP_BYTES) {
+                drained();
+            }
         }
 
         @Override

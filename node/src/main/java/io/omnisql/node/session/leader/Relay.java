@@ -1,5 +1,6 @@
 package io.omnisql.node.session.leader;
 
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
@@ -20,6 +21,7 @@ public final class Relay implements Link.Listener {
     private final PrimarySessions primary;
     private final StandbySessions standby;
     private final Function<CancelKey, Future<Void>> cancelSession;
+    private final MemoryBudget memory;
     private final Frames input = new Frames();
     private boolean isStarted;
     private boolean isPeerGone;
@@ -30,11 +32,13 @@ public final class Relay implements Link.Listener {
             Link peer,
             PrimarySessions primary,
             StandbySessions standby,
+            MemoryBudget memory,
             Function<CancelKey, Future<Void>> cancelSession) {
         this.loop = loop;
         this.peer = peer;
         this.primary = primary;
         this.standby = standby;
+        this.memory = memory;
         this.cancelSession = cancelSession;
     }
 
@@ -94,34 +98,6 @@ public final class Relay implements Link.Listener {
             session.close();
             return;
         }
-        session.listen(new Pipe(session, peer));
-        peer.listen(new Pipe(peer, session));
-        session.write(input.takeUnread());
-        peer.setPaused(session.isFull());
-    }
-
-    /** Passes the bytes of one link to another, as fast as that one takes them. */
-    private record Pipe(Link from, Link to) implements Link.Listener {
-        @Override
-        public void received(Buffer bytes) {
-            try {
-                to.write(bytes);
-                from.setPaused(to.isFull());
-            } catch (RuntimeException e) {
-                LOG.warnf("Closing a session of another node: cause=%s", e.toString());
-                from.close();
-                to.close();
-            }
-        }
-
-        @Override
-        public void drained() {
-            to.setPaused(from.isFull());
-        }
-
-        @Override
-        public void closed() {
-            to.close();
-        }
+        new Pipe(loop, peer, session, memory).start(input.takeUnread());
     }
 }

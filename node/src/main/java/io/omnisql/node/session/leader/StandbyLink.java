@@ -80,6 +80,11 @@ final class StandbyLink implements Link {
     }
 
     @Override
+    public long heldBytes() {
+        return postgres.heldBytes() + answers.unread();
+    }
+
+    @Override
     public void setPaused(boolean isPaused) {
         postgres.setPaused(isPaused);
     }
@@ -186,6 +191,8 @@ final class StandbyLink implements Link {
             }
             if (isOver) {
                 lose(false);
+            } else if (answers.unread() > 0) {
+                drained();
             }
         }
 

@@ -119,6 +119,11 @@ final class WatchedCommit {
         return hasSync && !isRelayed ? answer : NONE;
     }
 
+    /** The memory of the answer that it keeps back. */
+    long heldBytes() {
+        return (long) result.size() + answer.length();
+    }
+
     private boolean isCommitting() {
         return phase == Phase.LOGGING || phase == Phase.COMMITTING;
     }

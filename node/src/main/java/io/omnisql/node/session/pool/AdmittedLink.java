@@ -45,6 +45,11 @@ final class AdmittedLink implements Link {
     }
 
     @Override
+    public long heldBytes() {
+        return backend.heldBytes();
+    }
+
+    @Override
     public void setPaused(boolean isPaused) {
         backend.setPaused(isPaused);
     }

@@ -27,9 +27,35 @@ public record Message(
     /** The type of all pieces of a large message but the first. */
     public static final char CONTINUATION = '+';
 
+    private static final int OVERHEAD_BYTES = 128;
+
+    /** The names at the start of a message are within this many bytes. */
+    private static final int HEAD_BYTES = 1 << 10;
+
     /** A message that refers to no statement. */
     public static Message plain(char type, Buffer bytes) {
         return new Message(type, bytes, null, List.of(), null);
+    }
+
+    /** About the memory that it uses, without the statements of other messages. */
+    public long heapBytes() {
+        long own = OVERHEAD_BYTES + (long) bytes.length();
+        if (type == 'Q' || type == 'P') {
+            for (Statement statement : statements) {
+                own += statement.heapBytes();
+            }
+        }
+        return own;
+    }
+
+    /** A copy without texts and values, which keeps no receive buffer alive. It cannot be sent. */
+    public Message withoutPayload() {
+        return new Message(
+                type,
+                Buffer.buffer(bytes.getBytes(0, Math.min(bytes.length(), HEAD_BYTES))),
+                name,
+                statements,
+                prepared);
     }
 
     /** Whether it makes PostgreSQL run its statements: Query, Execute or FunctionCall. */

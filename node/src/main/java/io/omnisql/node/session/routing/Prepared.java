@@ -20,7 +20,7 @@ public final class Prepared {
     /** Stands for a statement of a backend that no session may use. */
     public static final Prepared OBSOLETE = new Prepared(Statement.UNKNOWN, null, null);
 
-    private static final int OVERHEAD_BYTES = 512;
+    private static final int OVERHEAD_BYTES = 256;
 
     /** A quote, a dollar quote, a character outside ASCII, or a comparison with NULL. */
     private static final Pattern CONSTANT =
@@ -202,7 +202,11 @@ public final class Prepared {
         return parse != null || sql != null;
     }
 
-    int heapBytes() {
-        return OVERHEAD_BYTES + (parse == null ? 0 : parse.length()) + (sql == null ? 0 : sql.length());
+    /** About the memory that it uses. */
+    public long heapBytes() {
+        return OVERHEAD_BYTES
+                + statement.heapBytes()
+                + (parse == null ? 0 : parse.length())
+                + (sql == null ? 0 : sql.length());
     }
 }

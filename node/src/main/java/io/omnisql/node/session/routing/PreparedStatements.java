@@ -1,5 +1,6 @@
 package io.omnisql.node.session.routing;
 
+import io.omnisql.node.session.memory.MemoryBudget.Account;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -8,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The prepared statements of a session as its client knows them, by raw name. The unnamed statement has the empty name. */
 public final class PreparedStatements {
-    /** One session may use this fraction of the budget. */
-    private static final int SESSION_SHARE = 4;
+    /** The named statements of one session may use this fraction of the budget. PostgreSQL needs many times as much for them. */
+    private static final int SESSION_SHARE = 8;
 
-    private final MemoryBudget budget;
+    private final Account memory;
     private final Map<String, Prepared> byName = new HashMap<>();
     /** The earlier definitions of the names that have changed since {@link #confirm}. */
     private final Map<String, @Nullable Prepared> undo = new HashMap<>();
@@ -21,8 +22,8 @@ public final class PreparedStatements {
     private boolean mayNeedInspection;
 
     /** No statements yet. */
-    public PreparedStatements(MemoryBudget budget) {
-        this.budget = budget;
+    public PreparedStatements(Account memory) {
+        this.memory = memory;
     }
 
     /** A view of all statements. */
@@ -70,15 +71,17 @@ public final class PreparedStatements {
         return mayNeedInspection;
     }
 
-    /** Whether the session may define more statements. */
-    public boolean hasRoom() {
-        return bytes < budget.bytesMax() / SESSION_SHARE && !budget.isExhausted();
+    /** Whether the session may define the named statements of this request. */
+    public boolean admit(Request request) {
+        long more = request.definedBytes();
+        Prepared unnamed = byName.get("");
+        long named = bytes - (unnamed == null ? 0 : unnamed.heapBytes());
+        return more == 0 || (named < memory.budget().bytesMax() / SESSION_SHARE && memory.makeRoomFor(more));
     }
 
-    /** Gives the memory back. */
-    public void close() {
-        List.copyOf(byName.keySet()).forEach(name -> replace(name, null));
-        undo.clear();
+    /** About the memory that they use. */
+    public long heapBytes() {
+        return bytes;
     }
 
     private @Nullable Prepared replace(String name, @Nullable Prepared definition) {
@@ -91,9 +94,7 @@ public final class PreparedStatements {
 
     private void count(@Nullable Prepared definition, int sign) {
         if (definition != null) {
-            long change = (long) sign * definition.heapBytes();
-            bytes += change;
-            budget.add(change);
+            bytes += sign * definition.heapBytes();
             uncopyable += definition.canBeCopied() ? 0 : sign;
         }
     }

@@ -64,14 +64,27 @@ public record Request(List<Message> messages, boolean isComplete, List<Statement
         return last().type() == 'H' && hasOnly("PDCH");
     }
 
-    /** Whether it defines a prepared statement with a name. */
-    public boolean definesStatement() {
+    /** About the memory that it uses. */
+    public long heapBytes() {
+        long bytes = 0;
         for (Message message : messages) {
-            if (message.type() == 'P' && !"".equals(message.name())) {
-                return true;
+            bytes += message.heapBytes();
+        }
+        return bytes;
+    }
+
+    /** The memory of the prepared statements with a name that it defines; 0 if there is none. */
+    public long definedBytes() {
+        long bytes = 0;
+        for (Message message : messages) {
+            if (message.prepared() != null && !"".equals(message.name())) {
+                bytes += message.prepared().heapBytes();
             }
         }
-        return executed.stream().anyMatch(statement -> statement.kind() == Statement.Kind.PREPARE);
+        for (Statement statement : executed) {
+            bytes += statement.kind() == Statement.Kind.PREPARE ? statement.heapBytes() : 0;
+        }
+        return bytes;
     }
 
     /** Whether one of the statements that it mentions has this trait. */

@@ -1,5 +1,6 @@
 package io.omnisql.node.session.routing;
 
+import io.omnisql.node.session.routing.RequestMemory.Grant;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -18,19 +19,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Groups the bytes of a client into requests, and attaches to each message the statements that it refers to. Not thread-safe. */
 public final class RequestReader {
-    /** A larger request is streamed, so it cannot be repeated after a failover. */
-    static final int REQUEST_BYTES_MAX = 20 << 20;
-
-    /** Every session may keep this much. More needs a share of the budget. */
-    static final int FREE_BYTES = 128 << 10;
-
-    private static final int MESSAGE_OVERHEAD_BYTES = 128;
-    private static final int NAMES_MAX = 1_000;
     private static final int NAME_BYTES_MAX = 63;
     private static final int BODY = Frames.HEADER_BYTES;
     private static final String TYPES = "QPBDECHSFXdcf";
@@ -47,26 +41,26 @@ public final class RequestReader {
 
     private final Frames input = new Frames();
     private final PreparedStatements prepared;
-    private final MemoryBudget budget;
+    private final RequestMemory memory;
     private final ClientSettings defaults;
     /** The statements of Parse messages that PostgreSQL may not have answered yet. */
-    private final Map<String, Statement> parsed = new HashMap<>();
+    private final RecentStatements parsed = new RecentStatements();
 
-    private final Map<String, Statement> portals = new HashMap<>();
+    private final RecentStatements portals = new RecentStatements();
     private List<Message> messages = new ArrayList<>();
 
     /** The statements of the next message, if {@link #peekPlain} has read them. */
     private @Nullable List<Statement> peeked;
 
-    private int bytes;
-    private int reserved;
+    private long bytes;
+    private boolean isReleaseDue;
     private boolean isAnswerDue;
 
-    /** The budget is for the requests of all sessions. {@code SHOW omnisql.*} shows the defaults for unchanged settings. */
-    public RequestReader(PreparedStatements prepared, MemoryBudget budget, ClientSettings defaults) {
+    /** {@code SHOW omnisql.*} shows the defaults for unchanged settings. */
+    public RequestReader(PreparedStatements prepared, RequestMemory memory, ClientSettings defaults) {
         this.defaults = defaults;
         this.prepared = prepared;
-        this.budget = budget;
+        this.memory = memory;
     }
 
     /** Appends received bytes. */
@@ -76,29 +70,38 @@ public final class RequestReader {
 
     /** Whether the client should be paused while the session takes no request. */
     public boolean isFull() {
-        return input.unread() >= FREE_BYTES;
+        return memory.isFull(input.unread());
     }
 
-    /** The next request or part; null if more bytes must arrive. Throws {@link ProtocolViolation} if they are no client's messages. */
+    /** About the memory of what it has not returned yet, and of the statements of portals. */
+    public long heapBytes() {
+        return input.unread() + bytes + parsed.heapBytes() + portals.heapBytes();
+    }
+
+    /** The next request or part; null if more bytes or memory must arrive. Throws {@link ProtocolViolation} if they are no client's messages. */
     public @Nullable Request next(Dialect dialect) {
-        if (messages.isEmpty() && input.nextSize() <= FREE_BYTES) {
-            releaseMemory();
-        }
+        releaseMemory();
         while (true) {
             int size = input.nextSize();
             if (size > 0 && TYPES.indexOf(input.nextType()) < 0) {
                 throw new ProtocolViolation("invalid frontend message type " + (int) input.nextType());
             }
-            boolean fits = size == 0 || reserve(input.nextType(), size);
-            if (size > 0 && !messages.isEmpty() && (!fits || startsNewPart(input.nextType()))) {
+            if (size > 0 && !messages.isEmpty() && (startsNewPart(input.nextType()) || isOverdue(size))) {
                 return finish(false);
             }
-            if (!input.next(fits ? size : 0)) {
+            Grant grant = size == 0 ? Grant.KEEP : ask(input.nextType(), size);
+            if (grant == Grant.STREAM && !messages.isEmpty()) {
+                return finish(false);
+            }
+            if (grant == Grant.WAIT) {
+                return null;
+            }
+            if (!input.next(grant == Grant.KEEP ? size : 0)) {
                 return isAnswerDue ? finish(false) : null;
             }
             Message message = message(dialect);
             messages.add(message);
-            bytes += message.bytes().length() + MESSAGE_OVERHEAD_BYTES;
+            bytes += message.heapBytes();
             isAnswerDue |= message.type() == 'H' || message.isCopy();
             boolean isWhole = input.isFirst() && input.isLast();
             if (!isWhole || message.endsRequest() || message.type() == 'X') {
@@ -199,8 +202,10 @@ public final class RequestReader {
 
     /** Gives the memory of the last request back. */
     public void releaseMemory() {
-        budget.add(-reserved);
-        reserved = 0;
+        if (isReleaseDue) {
+            isReleaseDue = false;
+            memory.release();
+        }
     }
 
     /** The data of a COPY and Terminate do not share a part with the messages around them. */
@@ -210,16 +215,16 @@ public final class RequestReader {
                 || "cf".indexOf(messages.getLast().type()) >= 0;
     }
 
-    private boolean reserve(char type, int size) {
-        int needed = bytes + size - FREE_BYTES - reserved;
-        if (needed <= 0) {
-            return true;
+    /** Whether the client waits for answers, and the next message is still arriving. */
+    private boolean isOverdue(int nextSize) {
+        return isAnswerDue && input.unread() < nextSize;
+    }
+
+    private Grant ask(char type, int size) {
+        if (type == 'd') {
+            return bytes + size <= RequestMemory.ACTIVE_BYTES ? Grant.KEEP : Grant.STREAM;
         }
-        if (type == 'd' || bytes + size > REQUEST_BYTES_MAX || !budget.tryReserve(needed)) {
-            return false;
-        }
-        reserved += needed;
-        return true;
+        return memory.ask(bytes + size);
     }
 
     private Request finish(boolean isComplete) {
@@ -227,6 +232,7 @@ public final class RequestReader {
         messages = new ArrayList<>();
         bytes = 0;
         isAnswerDue = false;
+        isReleaseDue = true;
         return request;
     }
 
@@ -258,7 +264,8 @@ public final class RequestReader {
 
     private Buffer copyData() {
         if (input.isFirst() && input.isLast()) {
-            input.joinFollowing(FREE_BYTES - bytes); // Some clients send a message for each row.
+            input.joinFollowing(
+                    (int) (RequestMemory.ACTIVE_BYTES - bytes)); // Some clients send a message for each row.
             return input.bytes();
         }
         // COPY ignores the boundaries of messages, and may end while a large one is still arriving.
@@ -299,7 +306,7 @@ public final class RequestReader {
             sent = isShowAll(statements) ? FrontendMessage.parse(name, defaults.showAllQuery(), List.of()) : frame;
             definition = Prepared.byMessage(statement, Buffer.buffer(sent.getBytes()));
         }
-        remember(parsed, truncated(name), definition.statement());
+        parsed.put(truncated(name), definition.statement());
         return new Message('P', sent, truncated(name), List.of(resolved(definition.statement())), definition);
     }
 
@@ -313,7 +320,7 @@ public final class RequestReader {
                     .boundTo(frame.toString(StandardCharsets.ISO_8859_1))
                     .withParameters(number -> parameter(frame, formats, number));
         }
-        remember(portals, truncated(portal), statement);
+        portals.put(truncated(portal), statement);
         return new Message('B', frame, null, List.of(statement), null);
     }
 
@@ -357,7 +364,7 @@ public final class RequestReader {
     }
 
     private Statement portal(String name) {
-        return portals.getOrDefault(truncated(name), Statement.UNKNOWN);
+        return Objects.requireNonNullElse(portals.get(truncated(name)), Statement.UNKNOWN);
     }
 
     private Statement statement(String name) {
@@ -376,14 +383,6 @@ public final class RequestReader {
         }
         Statement named = statement(statement.name());
         return named.kind() == Kind.READ || named.kind() == Kind.WRITE ? statement.executing(named) : Statement.UNKNOWN;
-    }
-
-    /** A name that is forgotten counts as an unknown statement, which is slower and safe. */
-    private static void remember(Map<String, Statement> names, String name, Statement statement) {
-        if (names.size() >= NAMES_MAX) {
-            names.keySet().removeIf(known -> !known.isEmpty());
-        }
-        names.put(name, statement);
     }
 
     private static boolean isShowAll(List<Statement> statements) {

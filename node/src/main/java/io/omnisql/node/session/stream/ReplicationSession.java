@@ -5,6 +5,7 @@ import io.omnisql.node.replication.Term;
 import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.login.Startup;
@@ -82,6 +83,7 @@ public final class ReplicationSession {
     private final Link client;
     private final Startup startup;
     private final Server leader;
+    private final MemoryBudget.Account memory;
     private final Frames requests = new Frames();
     private final Frames answers = new Frames();
     private final Outbox held = new Outbox();
@@ -98,7 +100,7 @@ public final class ReplicationSession {
     private boolean isClientWithinMessage;
 
     /** Throws {@link SqlFailure} if the connection cannot be served. */
-    public ReplicationSession(Context loop, Link client, Servers servers, Startup startup) {
+    public ReplicationSession(Context loop, Link client, Servers servers, Startup startup, MemoryBudget budget) {
         Term term = servers.replication().term();
         if (servers.replication().isReadReplica()) {
             throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "a read replica takes no replication connections");
@@ -117,6 +119,7 @@ public final class ReplicationSession {
         this.client = client;
         this.startup = startup;
         this.leader = new Server.OfTerm(servers, term);
+        this.memory = budget.open(() -> loop.runOnContext(_ -> end(MemoryBudget.EVICTED)));
     }
 
     /** Connects to the WAL sender. PostgreSQL checks that the role has the attribute REPLICATION. */
@@ -180,6 +183,7 @@ public final class ReplicationSession {
                 link.setPaused(client.isFull() || held.size() > HELD_BYTES_MAX);
             }
             client.setPaused((link != null && link.isFull()) || requests.unread() > REQUEST_BYTES_MAX);
+            memory.report(client.heldBytes() + requests.unread() + held.size() + (link == null ? 0 : link.heldBytes()));
         } catch (SqlFailure e) {
             end(e.error());
         }
@@ -345,6 +349,7 @@ public final class ReplicationSession {
             return;
         }
         state = new Closed();
+        memory.close();
         client.close();
         if (sender != null) {
             sender.close();

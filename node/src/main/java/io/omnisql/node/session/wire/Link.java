@@ -13,7 +13,12 @@ public interface Link {
     /** Whether the writer should wait for {@link Listener#drained}. */
     boolean isFull();
 
-    /** Stops or resumes the delivery of received bytes. */
+    /** About the memory that its buffers and queues use. */
+    default long heldBytes() {
+        return 0;
+    }
+
+    /** Stops or resumes reading. The bytes that have been read may still be delivered. */
     void setPaused(boolean isPaused);
 
     /** Closes the link. The listener gets no more calls. */
@@ -24,7 +29,7 @@ public interface Link {
         /** The next bytes, cut anywhere. The listener may keep them. */
         void received(Buffer bytes);
 
-        /** The link is no longer full. */
+        /** The link may be no longer full, or its {@link Link#heldBytes} have changed. */
         default void drained() {}
 
         /** The other side has closed the link, and all its bytes were delivered. */

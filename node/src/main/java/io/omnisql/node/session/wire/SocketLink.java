@@ -1,7 +1,9 @@
 package io.omnisql.node.session.wire;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
@@ -17,23 +19,28 @@ public final class SocketLink implements Link {
     private static final Logger LOG = Logger.getLogger(SocketLink.class);
     private static final int WRITES_PER_FLUSH_MAX = 16;
 
+    /** The kernel's buffer keeps the connection busy, so the queue before it can be short. */
+    private static final WriteBufferWaterMark QUEUE = new WriteBufferWaterMark(4 << 10, 8 << 10);
+
     private final NetSocket socket;
     private final ChannelHandlerContext netty;
+    private final ChannelHandlerContext output;
     private @Nullable Listener listener;
-    private boolean isPaused;
+    private boolean isDrainDue;
     private boolean isClosed;
 
     /** Takes over the handlers of the socket. */
     public SocketLink(NetSocket socket) {
         this.socket = socket;
         this.netty = ((NetSocketInternal) socket).channelHandlerContext();
-        netty.pipeline().addBefore(netty.name(), null, new Output());
+        var flushes = new Output();
+        this.output = netty.pipeline().addBefore(netty.name(), null, flushes).context(flushes);
+        netty.channel().config().setWriteBufferWaterMark(QUEUE);
         socket.handler(this::received);
         socket.exceptionHandler(failure -> {
             LOG.debugf("Connection of a session failed: cause=%s", failure.getMessage());
             var _ = socket.close();
         });
-        // Vert.x reports the close at once, and the end after the bytes that a pause has held back.
         socket.closeHandler(ignored -> {
             isClosed = true;
             drained();
@@ -61,19 +68,30 @@ public final class SocketLink implements Link {
     public void write(Buffer bytes) {
         if (!isClosed) {
             var _ = netty.writeAndFlush(((BufferInternal) bytes).getByteBuf(), netty.voidPromise());
+            if (!netty.channel().isWritable()) {
+                output.flush();
+            }
         }
     }
 
     @Override
     public boolean isFull() {
-        return !isClosed && !netty.channel().isWritable();
+        boolean isFull = !isClosed && !netty.channel().isWritable();
+        isDrainDue |= isFull;
+        return isFull;
     }
 
     @Override
+    public long heldBytes() {
+        return isFull() ? QUEUE.low() + netty.channel().bytesBeforeWritable() : 0;
+    }
+
+    /** Bypasses the pause of Vert.x, which reads further buffers into a queue. */
+    @Override
     public void setPaused(boolean pause) {
-        if (pause != isPaused) {
-            isPaused = pause;
-            var _ = pause ? socket.pause() : socket.resume();
+        ChannelConfig config = netty.channel().config();
+        if (config.isAutoRead() == pause) {
+            config.setAutoRead(!pause);
         }
     }
 
@@ -119,7 +137,8 @@ public final class SocketLink implements Link {
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
             super.channelWritabilityChanged(context);
-            if (context.channel().isWritable()) {
+            if (isDrainDue && context.channel().isWritable()) {
+                isDrainDue = false;
                 ((ConnectionBase) socket).context().emit(_ -> drained());
             }
         }

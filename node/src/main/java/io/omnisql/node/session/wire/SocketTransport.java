@@ -21,11 +21,11 @@ import java.util.function.Consumer;
  * connection before its first byte. Vert.x loads this class as a service.
  */
 public final class SocketTransport extends NioTransport implements VertxServiceProvider {
-    private static final int READ_BYTES_MIN = 8 << 10;
-    private static final int READ_BYTES_MAX = 64 << 10;
+    static final int READ_BYTES_MIN = 8 << 10;
+    static final int READ_BYTES_MAX = 64 << 10;
 
-    /** Vert.x stops reading from a paused socket only after a turn, and keeps the last buffers outside the heap. */
-    private static final int READS_PER_TURN_MAX = 4;
+    /** Then the other sockets of the event loop have their turn. */
+    static final int READS_PER_TURN_MAX = 4;
 
     /** Netty's default shrinks to 64 bytes, so that a slightly longer answer is read, and passed on, in two parts. */
     private static final RecvByteBufAllocator RECEIVE_BUFFERS = new AdaptiveRecvByteBufAllocator(

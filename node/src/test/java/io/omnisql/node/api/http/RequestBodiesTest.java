@@ -3,6 +3,7 @@ package io.omnisql.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
@@ -15,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RequestBodiesTest {
     private static final int BODY_MAX = 1 << 20;
 
-    private final RequestBodies bodies = new RequestBodies(3 * BODY_MAX / 2, BODY_MAX, Duration.ofMinutes(1));
+    private final MemoryBudget budget = new MemoryBudget(8L * BODY_MAX);
+    private final RequestBodies bodies = new RequestBodies(budget, BODY_MAX, Duration.ofMinutes(1));
 
     private static byte[] bytes(int length) {
         byte[] bytes = new byte[length];
@@ -34,12 +36,12 @@ class RequestBodiesTest {
         byte[] sent = bytes(length);
         try (RequestBodies.Body body = bodies.open()) {
             assertThat(body.read(chunks(sent), (long) length)).isEqualTo(sent);
-            assertThat(bodies.heldBytes()).isEqualTo(length);
+            assertThat(budget.used()).isEqualTo((long) RequestBodies.COPIES * length);
         }
         try (RequestBodies.Body body = bodies.open()) {
             assertThat(body.read(chunks(sent), null)).isEqualTo(sent);
         }
-        assertThat(bodies.heldBytes()).isZero();
+        assertThat(budget.used()).isZero();
     }
 
     @Test
@@ -50,7 +52,7 @@ class RequestBodiesTest {
                         .hasMessageContaining("more than " + BODY_MAX + " bytes");
             }
         }
-        assertThat(bodies.heldBytes()).isZero();
+        assertThat(budget.used()).isZero();
     }
 
     @Test
@@ -70,8 +72,18 @@ class RequestBodiesTest {
     }
 
     @Test
+    void bodyThatNeverFitsTheBudgetInvitesNoRetry() {
+        try (RequestBodies.Body body = new RequestBodies(budget, 4 * BODY_MAX, Duration.ofMinutes(1)).open()) {
+            assertThatThrownBy(() -> body.read(chunks(bytes(0)), 4L * BODY_MAX))
+                    .isInstanceOfSatisfying(
+                            RequestRefused.class,
+                            refused -> assertThat(refused.error().sqlState()).isEqualTo("54000"));
+        }
+    }
+
+    @Test
     void endlessBodyIsRefused() {
-        var impatient = new RequestBodies(BODY_MAX, BODY_MAX, Duration.ZERO);
+        var impatient = new RequestBodies(budget, BODY_MAX, Duration.ZERO);
         try (RequestBodies.Body body = impatient.open()) {
             assertThatThrownBy(() -> body.read(chunks(bytes(100)), null)).hasMessageContaining("in time");
         }

@@ -2,15 +2,18 @@ package io.omnisql.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.session.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
 class ResultMemoryTest {
-    private final ResultMemory memory = new ResultMemory(150, 100);
+    private static final int MIB = 1 << 20;
+
+    private final ResultMemory memory = new ResultMemory(new MemoryBudget(180 * MIB), 100 * MIB);
 
     @Test
     void limitsOneRequest() {
         try (var claim = memory.claim()) {
-            assertThat(claim.reserve(100)).isTrue();
+            assertThat(claim.reserve(100 * MIB)).isTrue();
             assertThat(claim.reserve(1)).isFalse();
             assertThat(claim.error(false).sqlState()).isEqualTo("54000");
         }
@@ -20,8 +23,8 @@ class ResultMemoryTest {
     void limitsAllRequestsUntilTheyEnd() {
         try (var first = memory.claim();
                 var second = memory.claim()) {
-            assertThat(first.reserve(100)).isTrue();
-            assertThat(second.reserve(51)).isFalse();
+            assertThat(first.reserve(100 * MIB)).isTrue();
+            assertThat(second.reserve(50 * MIB)).isFalse();
             assertThat(second.error(false).sqlState()).isEqualTo("53200");
             assertThat(second.error(true).sqlState())
                     .as("must not invite a retry")
@@ -29,8 +32,8 @@ class ResultMemoryTest {
         }
         try (var first = memory.claim();
                 var second = memory.claim()) {
-            assertThat(first.reserve(100)).isTrue();
-            assertThat(second.reserve(50)).isTrue();
+            assertThat(first.reserve(100 * MIB)).isTrue();
+            assertThat(second.reserve(30 * MIB)).isTrue();
         }
     }
 }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,10 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SqlCallReaderTest {
     private static final Headers NO_HEADERS = new Headers(null, null);
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+    private final AtomicLong reserved = new AtomicLong();
     private final SqlCallReader reader = new SqlCallReader(DEFAULT_TIMEOUT);
 
     private SqlCall read(String json) throws RequestRefused {
-        return reader.read(json.getBytes(StandardCharsets.UTF_8), NO_HEADERS);
+        return reader.read(json.getBytes(StandardCharsets.UTF_8), NO_HEADERS, reserved::addAndGet);
     }
 
     private static List<@Nullable String> values(SqlCall call) {
@@ -99,7 +101,8 @@ class SqlCallReaderTest {
 
     @Test
     void readsLevelAndKeyFromHeaders() throws RequestRefused {
-        SqlCall call = reader.read("{\"sql\": \"x\"}".getBytes(StandardCharsets.UTF_8), new Headers("LOCAL", "k"));
+        SqlCall call = reader.read(
+                "{\"sql\": \"x\"}".getBytes(StandardCharsets.UTF_8), new Headers("LOCAL", "k"), reserved::addAndGet);
 
         assertThat(call.level()).isEqualTo(ReadLevel.LOCAL);
         assertThat(requireNonNull(call.idempotencyKey())).isEqualTo("k");
@@ -109,7 +112,7 @@ class SqlCallReaderTest {
     void refusesAHeaderThatContradictsTheBody() {
         byte[] body = "{\"sql\": \"x\", \"idempotency_key\": \"a\"}".getBytes(StandardCharsets.UTF_8);
 
-        assertThatThrownBy(() -> reader.read(body, new Headers(null, "b")))
+        assertThatThrownBy(() -> reader.read(body, new Headers(null, "b"), reserved::addAndGet))
                 .isInstanceOf(RequestRefused.class)
                 .hasMessageContaining("idempotency key");
     }
@@ -204,5 +207,26 @@ class SqlCallReaderTest {
     void acceptsSupplementaryCharacters() throws RequestRefused {
         assertThat(values(read("{\"sql\": \"x\", \"parameters\": [\"\\ud83d\\ude00\"]}")))
                 .containsExactly("\ud83d\ude00");
+    }
+
+    @Test
+    void arrayInAParameterIsOneTextAndNeedsNoMemoryForItsElements() throws RequestRefused {
+        String rows = "[" + "{\"a\":1.10,\"parameters\":[null]},".repeat(10_000) + "1E+400]";
+
+        SqlCall call = read("{\"statements\": [{\"sql\": \"x\", \"parameters\": [" + rows + "]}]}");
+
+        assertThat(call.statements().getFirst().parameters()).containsExactly(rows);
+        assertThat(reserved).hasValueLessThan(2_000);
+    }
+
+    @Test
+    void manySmallValuesReserveTheirMemoryBeforeTheyAreRead() {
+        byte[] body = ("{\"sql\": \"x\", \"parameters\": [" + "1e300,".repeat(10_000) + "1]}")
+                .getBytes(StandardCharsets.UTF_8);
+
+        assertThatThrownBy(() -> reader.read(body, NO_HEADERS, bytes -> {
+                    throw RequestRefused.malformed(bytes > 3_000_000 ? "too much" : "too little");
+                }))
+                .hasMessage("too much");
     }
 }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.Frames;
@@ -23,13 +24,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RequestReaderTest {
-    private static final int BUDGET_BYTES = 1 << 20;
+    private static final int BUDGET_BYTES = 6 << 20;
+    private static final int LARGE_BYTES = 1 << 20;
     private static final int EMPTY_MESSAGE_BYTES = Frames.HEADER_BYTES + 4;
     private static final ClientSettings DEFAULTS = ClientSettings.defaults(ReadLevel.LEADER, Duration.ofSeconds(1));
 
-    private final MemoryBudget requests = new MemoryBudget(BUDGET_BYTES);
-    private final PreparedStatements prepared = new PreparedStatements(new MemoryBudget(BUDGET_BYTES));
-    private final RequestReader reader = new RequestReader(prepared, requests, DEFAULTS);
+    private final MemoryBudget budget = new MemoryBudget(BUDGET_BYTES);
+    private final PreparedStatements prepared = new PreparedStatements(budget.open());
+    private final RequestReader reader = new RequestReader(prepared, new RequestMemory(budget.open(), false), DEFAULTS);
 
     private static List<Request> read(RequestReader reader, Buffer bytes) {
         List<Request> parts = new ArrayList<>();
@@ -90,8 +92,8 @@ class RequestReaderTest {
 
     @Test
     void largeRequestIsKeptWhileTheBudgetLastsAndStreamedOtherwise() {
-        Buffer large = FrontendMessage.query("SELECT '" + "x".repeat(BUDGET_BYTES) + "'");
-        var other = new RequestReader(prepared, requests, DEFAULTS);
+        Buffer large = FrontendMessage.query("SELECT '" + "x".repeat(LARGE_BYTES) + "'");
+        var other = new RequestReader(prepared, new RequestMemory(budget.open(), false), DEFAULTS);
         assertThat(read(reader, large.getBuffer(0, 100))).isEmpty();
 
         List<Request> streamed = read(other, large);
@@ -101,6 +103,24 @@ class RequestReaderTest {
         assertThat(streamed.getFirst().executed()).containsExactly(Statement.UNKNOWN);
         assertThat(kept).singleElement().matches(Request::isComplete);
         assertThat(read(other, large)).as("the memory is free again").hasSize(1);
+    }
+
+    @Test
+    void idleSessionWaitsForTheMemoryOfAnotherRequest() {
+        Buffer large = FrontendMessage.query("SELECT '" + "x".repeat(LARGE_BYTES) + "'");
+        var memory = new RequestMemory(budget.open(), false);
+        var idle = new RequestReader(prepared, memory, DEFAULTS);
+        memory.setIdle(true);
+
+        assertThat(read(reader, large.getBuffer(0, 100))).isEmpty();
+        assertThat(read(idle, large.getBuffer(0, 8_000))).isEmpty();
+        assertThat(memory.isWaiting()).isTrue();
+        assertThat(read(reader, large.getBuffer(100, large.length()))).hasSize(1);
+
+        assertThat(read(idle, large.getBuffer(8_000, large.length())))
+                .singleElement()
+                .matches(Request::isComplete);
+        assertThat(budget.used()).isZero();
     }
 
     @Test
@@ -141,18 +161,21 @@ class RequestReaderTest {
 
     @Test
     void preparedStatementsOfASessionAreLimitedAndCanBeTakenBack() {
-        Buffer parse = FrontendMessage.parse("s", "SELECT '" + "x".repeat(BUDGET_BYTES / 4) + "'", List.of());
-        Prepared large = requireNonNull(read(reader, parse.appendBuffer(FrontendMessage.SYNC))
-                .getFirst()
-                .messages()
-                .getFirst()
-                .prepared());
+        Buffer parse = FrontendMessage.parse("s", "SELECT '" + "x".repeat(LARGE_BYTES) + "'", List.of());
+        Request defining =
+                read(reader, parse.appendBuffer(FrontendMessage.SYNC)).getFirst();
+        Prepared large = requireNonNull(defining.messages().getFirst().prepared());
+
+        prepared.set("", large);
+        assertThat(prepared.admit(defining))
+                .as("the unnamed one does not count")
+                .isTrue();
 
         prepared.set("s", large);
-        assertThat(prepared.hasRoom()).isFalse();
+        assertThat(prepared.admit(defining)).isFalse();
         prepared.rollBack();
 
-        assertThat(prepared.hasRoom()).isTrue();
+        assertThat(prepared.admit(defining)).isTrue();
         assertThat(prepared.all()).isEmpty();
     }
 }

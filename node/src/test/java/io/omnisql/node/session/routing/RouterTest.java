@@ -3,6 +3,7 @@ package io.omnisql.node.session.routing;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.node.session.routing.RequestRouter.ClusterView;
 import io.omnisql.node.session.routing.RequestRouter.SessionView;
 import io.omnisql.postgres.login.ClientSettings;
@@ -83,8 +84,8 @@ class RouterTest {
     }
 
     private static Request request(String sql) {
-        var budget = new MemoryBudget(1 << 20);
-        var reader = new RequestReader(new PreparedStatements(budget), budget, DEFAULTS);
+        var memory = new MemoryBudget(4 << 20).open();
+        var reader = new RequestReader(new PreparedStatements(memory), new RequestMemory(memory, false), DEFAULTS);
         reader.add(FrontendMessage.query(sql));
         return requireNonNull(reader.next(Dialect.STANDARD));
     }
