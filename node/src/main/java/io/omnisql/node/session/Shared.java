@@ -32,7 +32,7 @@ record Shared(
                 defaults,
                 registry,
                 pools,
-                new CodeCache.All(),
+                new CodeCache.All(memory),
                 new SessionsView(),
                 memory,
                 new AtomicReference<>(new RequestListener() {}));

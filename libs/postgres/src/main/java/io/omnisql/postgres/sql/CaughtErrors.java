@@ -1,14 +1,15 @@
 package io.omnisql.postgres.sql;
 
 import io.omnisql.postgres.sql.Statement.Trait;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the stored code whose exception handler may catch the error with which a standby refuses something. The node then sees no error, so
@@ -44,26 +45,51 @@ final class CaughtErrors {
             "feature_not_supported",
             "object_not_in_prerequisite_state");
 
-    /** These words stand for a refused statement in the text itself. */
-    private static final int WRITE = Words.code("\0write");
+    /** A text uses this word if it has a statement that writes, and the following ones likewise. */
+    static final int WRITE = Words.code("\0write");
 
     private static final int PRIMARY_STATEMENT = Words.code("\0primary");
+
+    /** For code that pins, and so may write. */
+    private static final int UNKNOWN = Words.code("\0unknown");
+
+    /** For code that may run any other code. */
+    private static final int DYNAMIC = Words.code("\0dynamic");
+
+    /** The catalog's query lets each volatile built-in function call this one. */
+    private static final int MAY_WRITE = Words.code("may_write") | Words.CALLED;
+
+    /** They pass no footprint on, because a function that writes does not hide that. */
+    private static final Set<Integer> MARKS = Set.of(WRITE, UNKNOWN);
 
     private static final Set<Integer> HARMLESS_CALLS = Classifier.HARMLESS.stream()
             .map(name -> Words.code(name) | Words.CALLED)
             .collect(Collectors.toUnmodifiableSet());
 
-    /** For each word whose code has such a handler, the words that the handler may enclose. */
-    private final Map<Integer, Set<Integer>> enclosed = new HashMap<>();
+    private final Users users;
+    private final Set<Integer> writing;
+    private final Set<Integer> dynamic;
 
-    private final Set<Integer> writing = calls(WRITING_FUNCTIONS, WRITE);
-    private final Set<Integer> needingPrimary = calls(PRIMARY_FUNCTIONS, PRIMARY_STATEMENT);
+    /** @param builtIn the footprints of the words that no object defines */
+    CaughtErrors(Users users, Map<Integer, Footprint> builtIn) {
+        this.users = users;
+        this.dynamic = new HashSet<>();
+        users.forEach(DYNAMIC, dynamic::add);
+        Set<Integer> origins = calls(WRITING_FUNCTIONS, WRITE);
+        origins.addAll(List.of(UNKNOWN, MAY_WRITE));
+        builtIn.forEach((word, footprint) ->
+                markUnknown(footprint.pin(), mark -> (mark == DYNAMIC ? dynamic : origins).add(word)));
+        this.writing = users.reaching(origins);
+    }
 
-    /** Code that may run any other code. */
-    private final Set<Integer> dynamic = new HashSet<>();
-
-    /** Notes a text behind this word. */
-    void add(int word, Source source) {
+    /**
+     * Reads one text.
+     *
+     * @param pin that of its own footprint
+     * @param marks gets the words that stand for its statements
+     * @param enclosed gets the words that a handler may enclose
+     */
+    static void scan(Source source, @Nullable Pin pin, IntConsumer marks, IntConsumer enclosed) {
         List<String> tokens = source.tokens();
         int handler = lastHandler(tokens);
         for (int i = 0; i < tokens.size(); i++) {
@@ -71,25 +97,29 @@ final class CaughtErrors {
             String previous = i == 0 ? "" : tokens.get(i - 1);
             boolean isVerb = source.beginsStatement(i);
             boolean locksRows = token.equals("share") && (previous.equals("for") || previous.equals("key"));
-            int named = token.equals("(") ? Words.code(previous) | Words.CALLED : Words.code(token);
-            encloseIf(i < handler, word, named);
-            if (locksRows || Source.WRITES.contains(token) || (isVerb && WRITING_STATEMENTS.contains(token))) {
-                writing.add(word);
-                encloseIf(i < handler, word, WRITE);
+            IntConsumer refused = i < handler ? marks.andThen(enclosed) : marks;
+            if (i < handler) {
+                enclosed.accept(token.equals("(") ? Words.code(previous) | Words.CALLED : Words.code(token));
             }
-            if (token.equals("execute")) { // A footprint keeps only its first reason.
-                addUnknown(word, Pin.Reason.DYNAMIC_SQL);
+            if (locksRows || Source.WRITES.contains(token) || (isVerb && WRITING_STATEMENTS.contains(token))) {
+                refused.accept(WRITE);
             }
             if (isVerb && PRIMARY_STATEMENTS.contains(token)) {
-                needingPrimary.add(word);
-                encloseIf(i < handler, word, PRIMARY_STATEMENT);
+                refused.accept(PRIMARY_STATEMENT);
             }
         }
+        IntConsumer anywhere = handler > 0 ? marks.andThen(enclosed) : marks;
+        // A footprint keeps only its first reason.
+        markUnknown(tokens.contains("execute") ? new Pin(Pin.Reason.DYNAMIC_SQL) : pin, anywhere);
     }
 
-    private void encloseIf(boolean isEnclosed, int word, int named) {
-        if (isEnclosed) {
-            enclosed.computeIfAbsent(word, _ -> new HashSet<>()).add(named);
+    /** Gives the words that stand for code with this pin. */
+    static void markUnknown(@Nullable Pin pin, IntConsumer marks) {
+        if (pin != null && pin.reason() != Pin.Reason.COMPUTED_SETTING) {
+            marks.accept(UNKNOWN);
+        }
+        if (pin != null && (pin.reason() == Pin.Reason.DYNAMIC_SQL || pin.reason() == Pin.Reason.UNREAD_CODE)) {
+            marks.accept(DYNAMIC);
         }
     }
 
@@ -108,28 +138,20 @@ final class CaughtErrors {
         return last;
     }
 
-    /** Notes code that pins for this reason. Any handler of that word may enclose it. */
-    void addUnknown(int word, Pin.Reason reason) {
-        if (reason != Pin.Reason.COMPUTED_SETTING) {
-            writing.add(word);
-            encloseIf(enclosed.containsKey(word), word, WRITE);
-        }
-        if (reason == Pin.Reason.DYNAMIC_SQL || reason == Pin.Reason.UNREAD_CODE) {
-            dynamic.add(word);
-        }
-    }
-
-    /**
-     * The words whose own code may hide a refusal.
-     *
-     * @param users for each word, those whose code names it
-     */
-    Map<Integer, Footprint> find(Map<Integer, Set<Integer>> users) {
+    /** The words whose own code may hide a refusal. */
+    Map<Integer, Footprint> find(Collection<CodeObject> objects) {
+        Set<Integer> needingPrimary = users.reaching(calls(PRIMARY_FUNCTIONS, PRIMARY_STATEMENT));
         Map<Integer, Footprint> found = new HashMap<>();
         Footprint ofWrite = Footprint.of(Trait.CATCHES_REFUSAL);
-        catchersOf(writing, users).forEach(word -> found.put(word, ofWrite));
-        catchersOf(needingPrimary, users)
-                .forEach(word -> found.put(word, Footprint.of(Trait.CATCHES_REFUSAL, Trait.CATCHES_STANDBY_ERROR)));
+        for (CodeObject object : objects) {
+            object.forEachEnclosed((catcher, word) -> {
+                if (needingPrimary.contains(word)) {
+                    found.put(catcher, Footprint.of(Trait.CATCHES_REFUSAL, Trait.CATCHES_STANDBY_ERROR));
+                } else if (writing.contains(word)) {
+                    found.putIfAbsent(catcher, ofWrite);
+                }
+            });
+        }
         if (!found.isEmpty()) {
             dynamic.forEach(word -> found.putIfAbsent(word, ofWrite));
         }
@@ -140,32 +162,10 @@ final class CaughtErrors {
      * The words by which a query may write without a call that the {@link Classifier} reports: those of views, policies, operators,
      * functions of a row, and functions with the name of a harmless one.
      */
-    List<Integer> hiddenWriters(Map<Integer, Set<Integer>> users) {
-        return reaching(writing, users).stream()
-                .filter(word -> (word & Words.CALLED) == 0 || HARMLESS_CALLS.contains(word))
+    List<Integer> hiddenWriters() {
+        return writing.stream()
+                .filter(word -> !MARKS.contains(word) && ((word & Words.CALLED) == 0 || HARMLESS_CALLS.contains(word)))
                 .toList();
-    }
-
-    private List<Integer> catchersOf(Set<Integer> refused, Map<Integer, Set<Integer>> users) {
-        Set<Integer> reaching = reaching(refused, users);
-        return enclosed.entrySet().stream()
-                .filter(code -> code.getValue().stream().anyMatch(reaching::contains))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    /** It skips the code that only a write runs, such as a trigger. The write itself is refused first, also in a primary's READ ONLY block. */
-    static Set<Integer> reaching(Set<Integer> refused, Map<Integer, Set<Integer>> users) {
-        Set<Integer> reaching = new HashSet<>();
-        Deque<Integer> due = new ArrayDeque<>(refused);
-        while (!due.isEmpty()) {
-            int word = due.remove();
-            if ((word & Words.WRITTEN) == 0 && reaching.add(word)) {
-                due.addAll(users.getOrDefault(word, Set.of()));
-                due.addAll(users.getOrDefault(word | Words.WRITTEN, Set.of()));
-            }
-        }
-        return reaching;
     }
 
     private static Set<Integer> calls(Set<String> functions, int statement) {

@@ -78,8 +78,11 @@ public record Footprint(
 
     /** What this or the other code may do. */
     public Footprint with(Footprint other) {
-        if (other.equals(NONE)) {
+        if (covers(other)) {
             return this;
+        }
+        if (equals(NONE)) {
+            return other;
         }
         Set<String> names = Statement.union(settings, other.settings);
         Set<Trait> both = Statement.union(traits, other.traits);
@@ -88,6 +91,13 @@ public record Footprint(
         return names.size() <= SETTINGS_MAX
                 ? new Footprint(both, names, local, first)
                 : new Footprint(both, settings, local, first == null ? new Pin(Reason.COMPUTED_SETTING) : first);
+    }
+
+    private boolean covers(Footprint other) {
+        return traits.containsAll(other.traits)
+                && settings.containsAll(other.settings)
+                && localSettings.containsAll(other.localSettings)
+                && (pin != null || other.pin == null);
     }
 
     /** Replaces parameters by their values, which are numbered from 1. An empty value stands for an unknown one. */

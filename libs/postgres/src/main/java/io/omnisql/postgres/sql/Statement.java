@@ -67,6 +67,7 @@ public record Statement(
     private static final int OVERHEAD_BYTES = 256;
     private static final int NAME_BYTES = 96;
 
+    private static final Set<String> WRAP_QUERIES = Set.of("declare", "copy", "explain");
     private static final Set<String> MAY_INSERT_NOTHING =
             Set.of("nothing", "select", "merge", "limit", "offset", "fetch", "except", "intersect");
 
@@ -138,6 +139,8 @@ public record Statement(
         OPAQUE,
         /** The node has not read it, so it may even end a block. */
         UNREAD,
+        /** It reaches stored code that has a statement which writes or locks rows, or DDL. */
+        STORED_WRITE,
         /** It may write through code that it does not call by name, such as the function of a view or a policy. */
         HIDDEN_WRITE,
         /** It may catch the error with which a standby refuses it, for example for a write. */
@@ -211,6 +214,11 @@ public record Statement(
                 && words.has("insert")
                 && words.has("values")
                 && MAY_INSERT_NOTHING.stream().noneMatch(words::has);
+    }
+
+    /** Whether it is a query that behaves the same inside and outside a block, and whose answer is its rows. */
+    public boolean isPlainQuery() {
+        return kind == Kind.READ && WRAP_QUERIES.stream().noneMatch(names.words::has);
     }
 
     /** This EXECUTE as the statement that it runs. It keeps its name. */

@@ -3,13 +3,12 @@ package io.omnisql.postgres.sql;
 import io.omnisql.postgres.sql.Pin.Reason;
 import io.omnisql.postgres.sql.Statement.Trait;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The names by which a statement can reach code of one database that is not harmless. A name has the {@link Footprint} of its own code and
@@ -27,6 +26,8 @@ public final class StoredCode {
     /** That of a database without code of its own. */
     public static final StoredCode EMPTY = new StoredCode(List.of());
 
+    private static final int WORD_BYTES = 96;
+
     private final Map<Integer, Footprint> byWord = new HashMap<>();
 
     /** How a statement must use a name to run its code. */
@@ -42,73 +43,41 @@ public final class StoredCode {
         TRUNCATE,
         TRUNCATE_CASCADE;
 
-        private boolean isEvent() {
+        boolean isEvent() {
             return compareTo(INSERT) >= 0;
         }
 
-        private int code(String name) {
+        int code(String name) {
             return code("", name);
         }
 
-        private int code(String schema, String name) {
+        int code(String schema, String name) {
             return isEvent()
                     ? TriggerEvents.code(this, schema, name) | Words.WRITTEN
                     : Words.code(name) | (this == WRITE ? Words.WRITTEN : this == CALL ? Words.CALLED : 0);
         }
     }
 
-    /**
-     * Code behind a name, as raw texts.
-     *
-     * @param schema that of the target of a write; otherwise empty
-     * @param name empty if any statement may run the code, like that of an operator
-     * @param source null if the node cannot read its language
-     */
-    public record Definition(
-            String schema, String name, Use use, @Nullable String source) {}
-
-    /** Reads the definitions, which can take too long for an event loop. */
-    public StoredCode(List<Definition> definitions) {
+    /** Combines the objects of a database, which can take too long for an event loop. */
+    public StoredCode(Collection<CodeObject> objects) {
+        var users = new Users(objects);
         Deque<Integer> changed = new ArrayDeque<>();
         BUILT_IN.forEach((name, footprint) -> add(Use.CALL.code(name), footprint.in(name), changed));
+        add(Use.CALL.code(CodeObject.UNREAD), Footprint.of(Reason.UNREAD_CODE), changed);
         add(Use.WRITE.code("pg_settings"), Footprint.of(Trait.SETTINGS), changed);
         add(Words.TOO_MANY, Footprint.of(Reason.UNREAD_CODE), changed);
-        Map<Integer, Set<Integer>> users = new HashMap<>();
-        var caught = new CaughtErrors();
-        var rowless = new RowlessEffects();
-        for (Definition definition : definitions) {
-            int user = definition.use.code(definition.schema, definition.name);
-            if (definition.use.isEvent()) {
-                users.computeIfAbsent(user, _ -> new HashSet<>())
-                        .addAll(List.of(definition.use.code(definition.name), TriggerEvents.UNKNOWN | Words.WRITTEN));
-            }
-            Footprint own = Footprint.of(Reason.FOREIGN_CODE);
-            if (definition.source != null) {
-                var source = new Source(definition.source, Dialect.STANDARD);
-                own = source.footprint().unbound().with(Compilation.of(definition.source));
-                caught.add(user, source);
-                rowless.add(user, source);
-                for (int word : source.words().codes()) {
-                    users.computeIfAbsent(word, _ -> new HashSet<>()).add(user);
-                }
-            }
-            add(user, own.in(definition.name), changed);
-        }
-        byWord.forEach((word, own) -> {
-            Pin pin = own.pin();
-            if (pin != null) {
-                caught.addUnknown(word, pin.reason());
-            }
-        });
-        caught.find(users).forEach((word, footprint) -> add(word, footprint, changed));
-        caught.hiddenWriters(users).forEach(word -> add(word, Footprint.of(Trait.HIDDEN_WRITE), changed));
+        var caught = new CaughtErrors(users, byWord);
+        objects.forEach(object -> object.forEachOwn((word, own) -> add(word, own, changed)));
+        caught.find(objects).forEach((word, footprint) -> add(word, footprint, changed));
+        caught.hiddenWriters().forEach(word -> add(word, Footprint.of(Trait.HIDDEN_WRITE), changed));
         while (!changed.isEmpty()) {
             int word = changed.remove();
-            add(word | Words.WRITTEN, behind(word), changed);
-            users.getOrDefault(word, Set.of()).forEach(user -> add(user, behind(word), changed));
+            Footprint footprint = behind(word);
+            add(word | Words.WRITTEN, footprint, changed);
+            users.forEach(word, user -> add(user, footprint, changed));
         }
-        // After the loop, which would pass them on to each table with a serial column.
-        rowless.find(users).forEach((word, footprint) -> byWord.merge(word, footprint, Footprint::with));
+        // After the loop, which would pass them on to each table with a serial column or a trigger.
+        QueryEffects.find(users).forEach((word, footprint) -> byWord.merge(word, footprint, Footprint::with));
     }
 
     private StoredCode(Footprint ofEveryStatement) {
@@ -118,6 +87,11 @@ public final class StoredCode {
     /** That of a database with more code than the node reads. */
     public static StoredCode unread() {
         return new StoredCode(Footprint.of(Reason.UNREAD_CODE));
+    }
+
+    /** About the memory that it uses. */
+    public long heapBytes() {
+        return (long) WORD_BYTES * byWord.size();
     }
 
     /** What statements with these words may do through stored code. */

@@ -1,110 +1,102 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.memory.MemoryBudget;
+import io.omnisql.node.session.memory.MemoryBudget.Account;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
-import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.sql.StoredCode;
-import io.omnisql.postgres.sql.StoredCode.Definition;
 import io.vertx.core.Future;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link StoredCode} of one database at the primary or at one standby, for all sessions of the node. It is valid until the server's {@link
- * Replication#catalogVersion} changes. The next session then compares a checksum of the catalog, and reads the code only if that differs.
- * Thread-safe.
+ * Replication#catalogVersion} changes. One session then reads what has changed, and the others wait for its result. Thread-safe.
  */
 public final class CodeCache {
-    private static final int CODE_BYTES_MAX = 16 << 20;
     private static final Duration READ_MAX = Duration.ofSeconds(30);
 
-    /** A session waits this long for another one that reads the code. The client of that one may have stopped it. */
-    private static final Duration SHARING_MAX = Duration.ofSeconds(2);
+    /** After this time without progress another session takes a read over. The client of the first one may have stopped it. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
 
     /** After a needless read, {@link #readAhead} pauses this long, because temporary tables change the version all the time. */
     private static final Duration AHEAD_PAUSE = Duration.ofSeconds(1);
 
-    /** The client's answer must not wait for another session's DDL, and the client's settings must not interfere. It returns no rows. */
-    private static final String SETTINGS = """
-            SELECT pg_catalog.set_config(name, value, true) FROM (VALUES ('search_path', 'pg_catalog, pg_temp'), ('lock_timeout', '100ms'),
-              ('statement_timeout', '0'), ('jit', 'off'), ('quote_all_identifiers', 'off')) AS own (name, value) OFFSET 5""";
-
-    /** Plain temporary tables, TRUNCATE and ANALYZE change the catalog's version, but not this sum. */
-    private static final String CHECKSUM = """
-            SELECT %s, sum(hashtextextended(version, oid::int8))::text::bytea FROM (
-              SELECT oid, xmin::text FROM pg_proc WHERE oid >= 16384
-              UNION ALL SELECT oid, xmin::text FROM pg_rewrite WHERE oid >= 16384
-              UNION ALL SELECT oid, xmin::text FROM pg_policy
-              UNION ALL SELECT oid, xmin::text FROM pg_trigger WHERE NOT tgisinternal
-              UNION ALL SELECT oid, xmin::text FROM pg_attrdef
-              UNION ALL SELECT oid, xmin::text FROM pg_constraint WHERE contype IN ('c', 'f')
-              UNION ALL SELECT oid, xmin::text FROM pg_type WHERE oid >= 16384 AND typtype IN ('d', 'e', 'r')
-              UNION ALL SELECT inhrelid, xmin::text FROM pg_inherits
-              UNION ALL SELECT objid, xmin::text FROM pg_depend WHERE refclassid = 'pg_proc'::regclass
-              UNION ALL SELECT oid, nspname::text FROM pg_namespace WHERE nspname !~ '^pg_'
-              UNION ALL SELECT oid, concat(relname, relpersistence, relnamespace) FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'f', 'c')
-                AND (relpersistence <> 't' OR relhastriggers OR relhasrules)) AS part (oid, version)""".formatted(Origin.DATABASE);
-
-    private static final String DEFINITIONS = Script.resource("stored-code.sql");
-
     private final String database;
-    private volatile CompletableFuture<Boolean> reading = CompletableFuture.completedFuture(true);
-    private volatile Entry entry = new Entry(null, Replication.CATALOG_CHANGING, "", StoredCode.EMPTY);
+    private final MemoryBudget budget;
+    private final AtomicReference<@Nullable CodeReader> reader = new AtomicReference<>();
+    private final AtomicReference<Entry> entry = new AtomicReference<>(Entry.invalid(CodeSnapshot.EMPTY));
     private volatile @Nullable Attempt lastAttempt;
 
     /** The last read at this version of the node's own server, and whether any read at that version has found other code. */
     private record Attempt(long nodeVersion, long endNanos, boolean foundChange) {}
 
-    private record Entry(@Nullable Server server, long version, String checksum, StoredCode code) {}
+    /** The result of a read that has begun at this time, when the server had at least this version. The account has its memory. */
+    private record Entry(
+            @Nullable Server server,
+            long version,
+            long startNanos,
+            CodeSnapshot snapshot,
+            @Nullable Account account) {
+        static Entry invalid(CodeSnapshot snapshot) {
+            return new Entry(null, Replication.CATALOG_CHANGING, 0, snapshot, null);
+        }
+
+        Entry validAt(long later) {
+            return new Entry(server, Math.max(version, later), startNanos, snapshot, account);
+        }
+    }
 
     /** The caches of a node. */
     public static final class All {
         private static final int CACHES_MAX = 2_000;
 
         private final Map<String, CodeCache> caches = new ConcurrentHashMap<>();
+        private final MemoryBudget budget;
+
+        /** The code counts in this budget, which may evict it. */
+        public All(MemoryBudget budget) {
+            this.budget = budget;
+        }
 
         /** @param place a {@link Site}, or at a gateway the member that runs the standby */
         CodeCache of(String database, Object place) {
             if (caches.size() >= CACHES_MAX) {
                 caches.clear();
             }
-            return caches.computeIfAbsent(place + " " + database, key -> new CodeCache(database));
+            return caches.computeIfAbsent(place + " " + database, key -> new CodeCache(database, budget));
         }
     }
 
-    private CodeCache(String database) {
+    private CodeCache(String database, MemoryBudget budget) {
         this.database = database;
+        this.budget = budget;
     }
 
     /** The code as it was last read. */
     StoredCode latest() {
-        return entry.code;
+        return entry.get().snapshot.code();
     }
 
     /** The code that the target's last request has seen; null if it must be {@link #read}. */
     @Nullable
     StoredCode current(Target target) {
-        Entry known = entry;
-        boolean isValid = known.version != Replication.CATALOG_CHANGING
-                && known.version == target.catalogVersion()
+        Entry known = entry.get();
+        long version = target.catalogVersion();
+        boolean isValid = version != Replication.CATALOG_CHANGING
+                && known.version >= version
                 && target.server().equals(known.server);
-        return isValid && target.loss() == null ? known.code : null;
+        return isValid && target.loss() == null ? known.snapshot.code() : null;
     }
 
     /** Returns the current code, for which it may ask the target. Fails with {@link Targets#DATABASE_REPLACED} after a renaming. */
     Future<StoredCode> read(Target idle) {
-        StoredCode valid = current(idle);
-        return valid != null
-                ? Future.succeededFuture(valid)
-                : Stages.onLoop(idle.loop(), reading).compose(done -> validate(idle));
+        return new Need(idle, () -> current(idle) == null, READ_MAX).meet();
     }
 
     /**
@@ -114,11 +106,7 @@ public final class CodeCache {
      * @param mayPause whether a needless read puts off the next one
      */
     Future<?> readAhead(Target idle, boolean mayPause, Duration limit) {
-        return mayBeOutdated(idle, mayPause)
-                ? Stages.onLoop(idle.loop(), reading)
-                        .compose(done ->
-                                mayBeOutdated(idle, mayPause) ? compare(idle, limit) : Future.succeededFuture(latest()))
-                : Future.succeededFuture();
+        return new Need(idle, () -> mayBeOutdated(idle, mayPause), limit).meet();
     }
 
     /** Whether {@link #readAhead} would ask the target. */
@@ -136,75 +124,91 @@ public final class CodeCache {
         return target.server().servers().replication().catalogVersion();
     }
 
-    private Future<StoredCode> validate(Target idle) {
-        StoredCode valid = current(idle);
-        return valid != null ? Future.succeededFuture(valid) : compare(idle, READ_MAX);
+    /** A session needs newer code. Any read at its server that begins later gives it that. */
+    private final class Need {
+        private final Target idle;
+        private final BooleanSupplier isOpen;
+        private final Duration limit;
+        private final long version;
+        private final long sinceNanos = System.nanoTime();
+
+        Need(Target idle, BooleanSupplier isOpen, Duration limit) {
+            this.idle = idle;
+            this.isOpen = isOpen;
+            this.limit = limit;
+            this.version = idle.catalogVersion();
+        }
+
+        Future<StoredCode> meet() {
+            if (!isOpen.getAsBoolean()) {
+                return Future.succeededFuture(latest());
+            }
+            if (idle.loss() != null || System.nanoTime() - sinceNanos > READ_MAX.toNanos()) {
+                return Future.failedFuture("The stored code was not read");
+            }
+            Entry known = entry.get();
+            if (idle.server().equals(known.server) && known.startNanos - sinceNanos > 0) {
+                entry.compareAndSet(known, known.validAt(version));
+                return Future.succeededFuture(known.snapshot.code());
+            }
+            CodeReader other = reader.get();
+            if (other != null && other.isWorking(idle.server(), SILENCE_MAX)) {
+                return Stages.within(idle.loop(), SILENCE_MAX, Stages.onLoop(idle.loop(), other.ended()), true)
+                        .compose(_ -> meet());
+            }
+            var own = new CodeReader(idle, database, budget, limit);
+            return reader.compareAndSet(other, own) ? run(own, idle) : meet();
+        }
     }
 
-    private Future<StoredCode> compare(Target idle, Duration limit) {
+    private Future<StoredCode> run(CodeReader own, Target idle) {
+        long startNanos = System.nanoTime();
         long version = idle.catalogVersion();
         long nodeVersion = nodeVersion(idle);
-        String before = entry.checksum;
-        var own = new CompletableFuture<Boolean>()
-                .completeOnTimeout(false, SHARING_MAX.toMillis(), TimeUnit.MILLISECONDS);
-        reading = own;
-        Future<StoredCode> read = idle.call(script().add(CHECKSUM).end(), 1, limit)
-                .compose(answer -> {
-                    List<byte @Nullable []> row = answer.rows().getFirst();
-                    if (!database.equals(raw(row.get(0)))) {
-                        throw new SqlFailure(Targets.DATABASE_REPLACED);
+        CodeSnapshot before = entry.get().snapshot;
+        return own.read(before)
+                .andThen(read -> {
+                    if (read.succeeded()) {
+                        publish(idle.server(), version, startNanos, read.result());
                     }
-                    String checksum = raw(row.get(1));
-                    Entry known = entry;
-                    return (checksum.equals(known.checksum) ? Future.succeededFuture(known.code) : load(idle))
-                            .andThen(loaded -> {
-                                if (loaded.succeeded()) {
-                                    entry = new Entry(idle.server(), version, checksum, loaded.result());
-                                }
-                            });
-                });
-        return read.andThen(done -> {
-            Attempt last = lastAttempt;
-            boolean repeatsFind = last != null
-                    && last.foundChange
-                    && last.nodeVersion == nodeVersion
-                    && nodeVersion != Replication.CATALOG_CHANGING;
-            Target.Loss loss = idle.loss();
-            if (done.succeeded() || loss == null || loss.isStalled()) { // Otherwise the next session must try.
-                lastAttempt =
-                        new Attempt(nodeVersion, System.nanoTime(), repeatsFind || !before.equals(entry.checksum));
-            }
-            own.complete(true);
-        });
+                    Target.Loss loss = idle.loss();
+                    if (read.succeeded() || loss == null || loss.isStalled()) { // Otherwise the next session must try.
+                        noteAttempt(
+                                nodeVersion,
+                                read.succeeded() && !read.result().digest().equals(before.digest()));
+                    }
+                    reader.compareAndSet(own, null);
+                    own.end();
+                })
+                .map(CodeSnapshot::code);
     }
 
-    private static Future<StoredCode> load(Target idle) {
-        Script script = script().add(DEFINITIONS, SessionProbe.list(StoredCode.TRACKED));
-        return idle.callForBytes(script.end(), CODE_BYTES_MAX, READ_MAX)
-                .compose(answer -> idle.loop().executeBlocking(() -> parse(answer), false));
+    private synchronized void publish(Server server, long version, long startNanos, CodeSnapshot snapshot) {
+        Entry known = entry.get();
+        boolean isOfSameServer = server.equals(known.server);
+        if (known.server != null && known.startNanos - startNanos > 0) {
+            return; // Another session has taken the read over.
+        }
+        Account account = budget.open(() -> evict(startNanos));
+        entry.set(new Entry(
+                server, isOfSameServer ? Math.max(version, known.version) : version, startNanos, snapshot, account));
+        if (known.account != null) {
+            known.account.close();
+        }
+        account.report(snapshot.heapBytes());
     }
 
-    private static StoredCode parse(Answer answer) {
-        return answer.isCut()
-                ? StoredCode.unread()
-                : new StoredCode(
-                        answer.rows().stream().flatMap(CodeCache::definitions).toList());
+    private void evict(long startNanos) {
+        entry.updateAndGet(known -> known.startNanos == startNanos ? Entry.invalid(CodeSnapshot.unread("")) : known);
+        lastAttempt = null;
     }
 
-    /** The second column has uses with commas between them, and for the events of triggers a dot and the schema. */
-    private static Stream<Definition> definitions(List<byte @Nullable []> row) {
-        String[] usesAndSchema = raw(row.get(1)).split("\\.", 2);
-        String schema = usesAndSchema.length == 2 ? usesAndSchema[1] : "";
-        String source = row.get(2) == null ? null : raw(row.get(2));
-        return Stream.of(usesAndSchema[0].split(",", -1))
-                .map(use -> new Definition(schema, raw(row.get(0)), StoredCode.Use.valueOf(use), source));
-    }
-
-    private static Script script() {
-        return Script.readCommitted().add(SETTINGS);
-    }
-
-    private static String raw(byte @Nullable [] value) {
-        return value == null ? "" : new String(value, StandardCharsets.ISO_8859_1);
+    private void noteAttempt(long nodeVersion, boolean foundChange) {
+        Attempt last = lastAttempt;
+        boolean repeatsFind = last != null
+                && last.foundChange
+                && last.nodeVersion == nodeVersion
+                && nodeVersion != Replication.CATALOG_CHANGING;
+        lastAttempt = new Attempt(nodeVersion, System.nanoTime(), repeatsFind || foundChange);
     }
 }

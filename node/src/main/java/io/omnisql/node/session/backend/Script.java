@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +34,13 @@ public final class Script {
     /** Appends a statement of the node, with a raw text. */
     public Script add(String sql, byte[]... parameters) {
         return prepareOwn(sql, List.of()).execute(Arrays.<byte @Nullable []>asList(parameters));
+    }
+
+    /** Appends a statement of the node, with parameters as texts in ASCII. */
+    Script addWithTexts(String sql, String... parameters) {
+        List<byte @Nullable []> values = new ArrayList<>();
+        Arrays.stream(parameters).map(Script::utf8).forEach(values::add);
+        return prepareOwn(sql, List.of()).execute(List.of(), values, FrontendMessage.BINARY);
     }
 
     /** Prepares a statement of the node for {@link #execute}. Insights leaves it out. */
