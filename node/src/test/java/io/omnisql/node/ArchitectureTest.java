@@ -107,6 +107,14 @@ class ArchitectureTest {
             .haveNameMatching(THREAD_CLOCK_OR_SOCKET);
 
     @ArchTest
+    static final ArchRule RULES_OF_REQUESTS_HAVE_NO_THREAD_CLOCK_OR_SOCKET = noClasses()
+            .that()
+            .resideInAPackage(ROOT + ".session.plan")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(THREAD_CLOCK_OR_SOCKET);
+
+    @ArchTest
     static final ArchRule RULES_OF_UPGRADES_HAVE_NO_THREAD_CLOCK_OR_SOCKET = noClasses()
             .that()
             .haveNameMatching(

@@ -4,22 +4,27 @@ import io.omnisql.node.session.backend.BlockJournal;
 import io.omnisql.node.session.backend.Script;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
-import io.omnisql.node.session.routing.Effects;
-import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.plan.BlockLimits;
+import io.omnisql.node.session.plan.Findings;
+import io.omnisql.node.session.plan.Plan;
+import io.omnisql.node.session.plan.Planner;
+import io.omnisql.node.session.plan.Readiness;
+import io.omnisql.node.session.plan.Repetition;
+import io.omnisql.node.session.plan.Site;
+import io.omnisql.node.session.plan.Step;
+import io.omnisql.node.session.plan.TransactionState;
+import io.omnisql.node.session.request.Request;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
-import io.omnisql.postgres.sql.Statement.Trait;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +37,6 @@ final class BlockReplay {
 
     /** The first successor of a failed leader may not last either. */
     private static final int LOSSES_MAX = 1;
-
-    private static final Set<Trait> OUTSIDE_THE_BLOCK = Set.of(Trait.SLOT, Trait.FOREIGN_WRITE, Trait.IRREVERSIBLE);
 
     /**
      * Whether the block holds something whose meaning equal answers do not cover: a snapshot for later statements, or a lock beyond those
@@ -87,15 +90,13 @@ final class BlockReplay {
         this.pause = journal.pauseUntil(arrivalNanos);
         this.repeated =
                 Stream.concat(journal.executed().stream(), interrupted.stream()).toList();
-        var recovery = new RequestRecovery(session, BEGIN, new Effects(false, BEGIN.executed()));
-        this.preparation = new Preparation(session, BEGIN, recovery);
+        this.preparation = new Preparation(session, BEGIN, _ -> {});
     }
 
     /** Waits for a primary and for its answers, together at most for this time. The future never fails. */
     Future<Result> run(Duration timeout) {
         long timer = Stages.schedule(session.loop(), timeout, () -> session.handle(this::stop));
-        preparation.requirePrimary();
-        prepare();
+        prepare(false);
         return result.future().andThen(_ -> session.loop().owner().cancelTimer(timer));
     }
 
@@ -112,15 +113,25 @@ final class BlockReplay {
         }
     }
 
-    private void prepare() {
-        var _ = preparation.start(null).onSuccess(prepared -> {
-            switch (prepared) {
-                case Preparation.Fatal(SqlError error) -> result.tryComplete(new Fatal(error));
-                case Preparation.Retry _ when !isStopped -> prepare();
-                case Preparation.Ready ready when !isStopped -> runAt(ready.target());
-                default -> abandon();
-            }
-        });
+    /** @param isUnreachable whether the primary has just failed the replay */
+    private void prepare(boolean isUnreachable) {
+        Findings findings = Findings.NONE.onPrimary();
+        Plan plan = Planner.plan(
+                BEGIN,
+                TransactionState.NONE,
+                isUnreachable ? findings.avoiding(Site.LEADER) : findings,
+                session.facts());
+        var _ = preparation
+                .start(new Step.Prepare(plan, false, Step.Recheck.NOTHING), null)
+                .onSuccess(prepared -> {
+                    switch (prepared) {
+                        case Readiness.Fatal(SqlError error) -> result.tryComplete(new Fatal(error));
+                        case Readiness.Retry _ when !isStopped -> prepare(false);
+                        case Readiness.Unreachable _ when !isStopped -> prepare(true);
+                        case Readiness.Ready _ when !isStopped -> runAt(preparation.target());
+                        default -> abandon();
+                    }
+                });
     }
 
     private void runAt(Target target) {
@@ -136,11 +147,11 @@ final class BlockReplay {
                         running = null;
                         state.replayed(target, journal, settings);
                         result.tryComplete(new Continued(target));
-                    } else if (replayed.cause() instanceof BlockTimeouts.Expired expired) {
+                    } else if (replayed.cause() instanceof BlockLimits.Expired expired) {
                         result.tryComplete(new Fatal(expired.error()));
                     } else if (target.loss() != null && !isStopped && ++losses <= LOSSES_MAX) {
                         running = null;
-                        prepare();
+                        prepare(false);
                     } else {
                         abandon();
                     }
@@ -148,11 +159,9 @@ final class BlockReplay {
     }
 
     private boolean staysWithinTheBlock() {
-        Footprint reached = state.footprintAtPrimary(repeated);
-        excludesForeignWrites = reached.pin() == null && !reached.traits().contains(Trait.FOREIGN_WRITE);
-        return reached.pin() == null
-                && Collections.disjoint(reached.traits(), OUTSIDE_THE_BLOCK)
-                && repeated.stream().noneMatch(statement -> statement.has(Trait.IRREVERSIBLE));
+        Footprint reached = state.latestCode(Site.LEADER).behind(repeated);
+        excludesForeignWrites = Repetition.staysAtItsServer(reached);
+        return Repetition.isUndone(repeated, reached);
     }
 
     private Future<Void> send(Target target) {
@@ -174,9 +183,10 @@ final class BlockReplay {
                 .onSuccess(_ -> send(target, entries, sent));
     }
 
-    private Future<?> resumeTimeouts(Target target, BlockTimeouts atBegin) {
+    private Future<?> resumeTimeouts(Target target, BlockLimits atBegin) {
         return BlockTimeouts.at(target, limit)
-                .compose(inBlock -> inBlock.resume(target, atBegin, pause, journal.age(), limit));
+                .compose(inBlock ->
+                        BlockTimeouts.resume(target, inBlock, inBlock.left(atBegin, pause, journal.age()), limit));
     }
 
     private Future<Void> holdsOnlyRows(Target target) {

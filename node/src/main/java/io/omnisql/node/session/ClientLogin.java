@@ -6,6 +6,7 @@ import io.omnisql.base.hba.HbaRules;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.login.ClientTls;
 import io.omnisql.node.session.login.RoleLookup;
+import io.omnisql.node.session.request.Errors;
 import io.omnisql.node.session.stream.ReplicationSession;
 import io.omnisql.node.session.wire.ClientReads;
 import io.omnisql.node.session.wire.Link;

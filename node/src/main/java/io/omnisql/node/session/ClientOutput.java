@@ -3,7 +3,7 @@ package io.omnisql.node.session;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Targets;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.BackendMessage;
@@ -133,7 +133,7 @@ final class ClientOutput {
         } else if (setting.equals(IN_HOT_STANDBY)) {
             add(BackendMessage.row(onOff(refusesWrites())));
         } else if (showsDefaultMode && (site == Site.STANDBY || refusesWrites())) {
-            add(BackendMessage.row(onOff(refusesWrites() || state.view(null).isReadOnly())));
+            add(BackendMessage.row(onOff(refusesWrites() || state.isReadOnly())));
         } else if (keepalives.current(setting) != null) {
             add(BackendMessage.row(String.valueOf(keepalives.current(setting))));
         } else {

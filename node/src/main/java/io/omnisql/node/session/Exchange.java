@@ -2,12 +2,12 @@ package io.omnisql.node.session;
 
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
-import io.omnisql.node.session.routing.Effects;
-import io.omnisql.node.session.routing.Message;
-import io.omnisql.node.session.routing.Prepared;
-import io.omnisql.node.session.routing.Request;
-import io.omnisql.node.session.routing.RequestReader;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.LostAttempt.Shown;
+import io.omnisql.node.session.plan.Site;
+import io.omnisql.node.session.request.Message;
+import io.omnisql.node.session.request.Prepared;
+import io.omnisql.node.session.request.Request;
+import io.omnisql.node.session.request.RequestReader;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -38,11 +38,10 @@ final class Exchange {
     private final Target target;
     private final SessionState state;
     private final ClientOutput output;
-    private final Effects effects;
     /** The messages whose answers are incomplete. */
     private final UnansweredMessages expected = new UnansweredMessages();
 
-    private boolean mayChangeSession;
+    private boolean endsInBlock;
     private boolean hasOpenedBlock;
     private Input input = Input.OPEN;
     private int parts;
@@ -72,11 +71,10 @@ final class Exchange {
         CLOSED
     }
 
-    Exchange(Target target, SessionState state, ClientOutput output, boolean isInBlock) {
+    Exchange(Target target, SessionState state, ClientOutput output) {
         this.target = target;
         this.state = state;
         this.output = output;
-        this.effects = new Effects(isInBlock, List.of());
     }
 
     Target target() {
@@ -88,19 +86,12 @@ final class Exchange {
         return parts > 1 ? expected.heapBytes() : 0;
     }
 
-    /** The effects of all parts so far. */
-    Effects effects() {
-        return effects;
-    }
-
-    /** Whether a part after the first {@link SessionState#mayChangeSession may change the session}. */
-    boolean mayChangeSessionLater() {
-        return mayChangeSession;
-    }
-
-    /** Whether PostgreSQL has completed a BEGIN. */
-    boolean hasOpenedBlock() {
-        return hasOpenedBlock;
+    /** How much of the answer the client has got. */
+    Shown shown() {
+        if (!output.hasDelivered()) {
+            return Shown.NOTHING;
+        }
+        return output.isWithinMessage() ? Shown.PART_OF_MESSAGE : hasOpenedBlock ? Shown.BEGIN : Shown.SOME;
     }
 
     /** The status of ReadyForQuery; 0 before it has arrived. */
@@ -135,25 +126,15 @@ final class Exchange {
         return status != 0 || input == Input.SYNC_DEFERRED || expected.endRequest();
     }
 
-    /** Whether the node still has all messages, and the client has seen no answer. */
-    boolean canBeRepeated() {
-        return hasOnePart() && !output.hasDelivered();
-    }
-
-    boolean hasOnePart() {
-        return parts == 1;
-    }
-
     /** Whether the only statement is a COPY that still waits for data. */
     boolean isWithinOnlyCopy() {
         return input == Input.COPYING && !hasCompletion;
     }
 
     /** Notes the statements of a part, before it is sent. */
-    void announce(Request part) {
+    void announce(Request part, boolean leavesBlockOpen) {
         parts++;
-        effects.add(part.executed());
-        mayChangeSession |= parts > 1 && state.mayChangeSession(part.executed());
+        endsInBlock = leavesBlockOpen;
         state.executing(target, part.executed());
     }
 
@@ -187,6 +168,19 @@ final class Exchange {
         return expected.endRequest() ? Input.CLOSED : Input.OPEN;
     }
 
+    /** Answers an announced request that ends outside a block with messages that the node has collected. */
+    void play(Request request, List<Buffer> answers) {
+        pass(request, new Outbox());
+        var frames = new Frames();
+        for (Buffer answer : answers) {
+            frames.add(answer);
+            while (frames.next(Integer.MAX_VALUE)) {
+                take(frames);
+            }
+        }
+        ready('I');
+    }
+
     /** Takes a frame of the answer, and passes it on unless it is ReadyForQuery. */
     void take(Frames frame) {
         if (!frame.isFirst()) {
@@ -212,7 +206,7 @@ final class Exchange {
     private void row(Frames frame) {
         Statement running = running();
         if (running != null && running.kind() == Kind.SHOW && frame.isLast()) {
-            output.shown(running.name(), frame.bytes(), target.site(), effects.endsInBlock());
+            output.shown(running.name(), frame.bytes(), target.site(), endsInBlock);
         } else {
             output.pass(frame);
         }
@@ -332,8 +326,7 @@ final class Exchange {
         }
     }
 
-    /** Ends the answer. */
-    void ready(char transactionStatus) {
+    private void ready(char transactionStatus) {
         if (expected.endWithQuery()) {
             state.prepared(target, "", null);
         }

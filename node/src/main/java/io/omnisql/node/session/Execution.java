@@ -4,7 +4,6 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.session.RequestListener.ReadPlace;
-import io.omnisql.node.session.RequestListener.WriteOutcome;
 import io.omnisql.node.session.backend.BlockJournal;
 import io.omnisql.node.session.backend.KeyedWrite;
 import io.omnisql.node.session.backend.RequestContent;
@@ -17,69 +16,67 @@ import io.omnisql.node.session.backend.Target.Loss;
 import io.omnisql.node.session.leader.BackendErrors;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.leader.Control.Watch;
-import io.omnisql.node.session.routing.BlockEnd;
-import io.omnisql.node.session.routing.Cleanups;
-import io.omnisql.node.session.routing.Effects;
-import io.omnisql.node.session.routing.FixedAnswer;
-import io.omnisql.node.session.routing.Request;
-import io.omnisql.node.session.routing.RequestRouter;
-import io.omnisql.node.session.routing.Route;
-import io.omnisql.node.session.routing.Route.Delivery;
-import io.omnisql.node.session.routing.Route.Freshness;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Effects;
+import io.omnisql.node.session.plan.LostAttempt;
+import io.omnisql.node.session.plan.LostAttempt.Cause;
+import io.omnisql.node.session.plan.Plan;
+import io.omnisql.node.session.plan.Plan.Delivery;
+import io.omnisql.node.session.plan.Readiness;
+import io.omnisql.node.session.plan.RequestMachine;
+import io.omnisql.node.session.plan.SessionChanges;
+import io.omnisql.node.session.plan.Site;
+import io.omnisql.node.session.plan.Step;
+import io.omnisql.node.session.request.BlockEnd;
+import io.omnisql.node.session.request.Errors;
+import io.omnisql.node.session.request.FixedAnswer;
+import io.omnisql.node.session.request.Request;
 import io.omnisql.node.session.wire.Stages;
-import io.omnisql.postgres.login.ClientSettings;
-import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
-import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.server.CrashReport;
 import io.omnisql.postgres.sql.Footprint;
+import io.omnisql.postgres.sql.Pin;
 import io.omnisql.postgres.sql.Statement.Kind;
-import io.omnisql.postgres.sql.Statement.Trait;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one request from its arrival to its answer. Each attempt gets its target from the {@link Preparation} and runs as an {@link
- * Exchange}. After a lost attempt, the {@link RequestRecovery} says whether another one is safe. Event loop only.
+ * Does for one request what its {@link RequestMachine} asks for, and tells it what has happened. Each attempt gets its target from the {@link
+ * Preparation}, and runs as an {@link Exchange}. Event loop only.
  */
 final class Execution {
-    private sealed interface Step {}
+    private sealed interface Phase {}
 
     /** The request has no target yet. */
-    private record Preparing() implements Step {}
+    private record Preparing() implements Phase {}
 
     /** The node runs statements of its own, or the client's within a keyed write at this target. */
-    private record Calling(@Nullable Target keyed) implements Step {}
+    private record Calling(@Nullable Target keyed) implements Phase {}
 
     /** The node prepares a statement that the request uses, which may wait for a lock. */
-    private record Defining(Target target) implements Step {}
+    private record Defining(Target target) implements Phase {}
 
     /** The node runs the earlier requests of the block again. */
-    private record Replaying(BlockReplay replay) implements Step {}
+    private record Replaying(BlockReplay replay) implements Phase {}
 
     /** The request runs. It takes its next part when {@code admission} has completed. */
-    private record Running(Exchange exchange, Route.Run route, Future<?> admission) implements Step {}
+    private record Running(Exchange exchange, Future<?> admission) implements Phase {}
 
-    private record Ended() implements Step {}
+    private record Ended() implements Phase {}
 
     private static final long NO_TIMER = -1;
-    private static final Step PREPARING = new Preparing();
     private static final Transaction FAILED = new Transaction.Lost('E');
-    private static final Set<Kind> WITHIN_TRANSACTION = Set.of(Kind.BEGIN, Kind.SET, Kind.READ, Kind.WRITE);
 
     private final Session session;
     private final SessionState state;
@@ -88,20 +85,25 @@ final class Execution {
     private final Replication replication;
     private final Request request;
     private final long requestBytes;
-    private final Effects effects;
-    private final RequestRecovery recovery;
+    private final RequestMachine machine;
     private final Preparation preparation;
-    private long arrivalNanos = System.nanoTime();
-    private @Nullable LoginSignal signal;
-    private Step step = PREPARING;
+    private final RequestReport report;
+    private Phase phase = new Preparing();
     private Transaction transaction;
+
+    /** That of the last attempt that was sent. */
+    private @Nullable Exchange exchange;
+
+    private long attemptNanos;
+    private @Nullable WatchedWrite watch;
+    private LossInquiry.@Nullable Logged logged;
+    private @Nullable LoginSignal signal;
     private Future<?> cancelling = Future.succeededFuture();
-    private SqlError cancellation = Errors.CANCELED;
     private long statementTimer = NO_TIMER;
-    private boolean isCancelled;
+    private boolean isReadyDue;
     private boolean usesKey;
 
-    Execution(Session session, Request request, Transaction transaction) {
+    Execution(Session session, Request request, Transaction transaction, long arrivalNanos) {
         this.session = session;
         this.state = session.state();
         this.output = session.output();
@@ -110,172 +112,136 @@ final class Execution {
         this.request = request;
         this.requestBytes = request.heapBytes();
         this.transaction = transaction;
-        this.effects = new Effects(isInBlock(), request.executed());
-        this.recovery = new RequestRecovery(session, request, effects);
-        this.preparation = new Preparation(session, request, recovery);
+        this.isReadyDue = request.last().endsRequest();
+        this.machine = new RequestMachine(request, transaction.state(), session.facts());
+        this.report = new RequestReport(session.shared().listener().get(), arrivalNanos);
+        this.preparation = new Preparation(
+                session, request, settings -> report.routed(machine.effects(), settings, ReadPlace.REFUSED));
     }
-
-    // ---- before the request runs
 
     /** Starts an attempt, at first and whenever an attempt has ended without an answer. */
     void dispatch() {
-        if (step instanceof Ended) {
+        if (phase instanceof Ended) {
             return;
         }
-        step = PREPARING;
         preparation.stop();
         if (transaction instanceof Transaction.Block block && block.target().loss() != null) {
             transaction = new Transaction.Lost(block.status());
             state.rollBack();
-            if (block.status() == 'T' && startReplay()) {
-                return;
-            }
         }
-        if (!state.statements().admit(request)) {
-            reject(Errors.TOO_MANY_STATEMENTS);
-        } else if (needsNoServer()) {
-            answerWithoutServer();
-        } else if (isCancelled) {
-            cancelled();
-        } else if (transaction instanceof Transaction.Lost && !BlockEnd.comesFirst(request, Kind.ROLLBACK)) {
-            failInLostBlock();
-        } else if (transaction instanceof Transaction.Lost(char status) && status == 'T' && effects.has(Trait.CHAIN)) {
-            endSession(Errors.ROLLED_BACK); // Only the lost server knew the modes that the next block must have.
-        } else {
-            Target block = transaction instanceof Transaction.Block open ? open.target() : null;
-            var _ = preparation.start(block).onSuccess(this::prepared);
-            if (preparation.waitsForCluster() || recovery.mayHaveRun()) {
-                startStatementTimer();
+        perform(machine.begin(transaction.state()));
+    }
+
+    private void perform(Step step) {
+        switch (step) {
+            case Step.Restart() -> dispatch();
+            case Step.Repeat() -> {
+                preparation.restartTimeout();
+                dispatch();
             }
+            case Step.Discard(Step next) -> {
+                discard();
+                perform(next);
+            }
+            case Step.Abandon(boolean mayHaveCommitted, Step next) -> {
+                abandon(mayHaveCommitted);
+                perform(next);
+            }
+            case Step.MoveBlocks(Pin pin, Step next) -> {
+                state.moveBlocks(pin);
+                perform(next);
+            }
+            case Step.ReplayBlock replay -> replay(replay);
+            case Step.Prepare prepare -> prepare(prepare);
+            case Step.OpenFailedBlock(Plan.Run plan) -> openFailedBlock(plan, preparation.target());
+            case Step.Send(Plan.Run plan) -> define(plan, new RefusedStatements(state, request, preparation.target()));
+            case Step.SendPart(Request part, Plan.Run plan) -> sendPart(part, plan);
+            case Step.DropTarget() -> exchange().target().lose(Loss.STALLED);
+            case Step.AskLog(Duration timeout) -> askLog(timeout);
+            case Step.AnswerFromLog() -> answerFromLog();
+            case Step.Complete() -> complete(exchange());
+            case Step.AnswerWithoutServer(boolean staysInBlock) -> answerWithoutServer(staysInBlock);
+            case Step.Fail(SqlError error, boolean staysInBlock) -> fail(error, staysInBlock);
+            case Step.FailWrite(SqlError error) -> {
+                usesKey = true;
+                fail(error, false);
+            }
+            case Step.FailBlock(SqlError error) -> failBlock(error, ((Transaction.Block) transaction).target());
+            case Step.EndSession(SqlError error) -> {
+                report.failed(machine.effects(), error);
+                session.end(error);
+            }
+            case Step.Terminate(SqlError error) -> session.end(error);
+            case Step.Disconnect() -> session.close();
         }
+    }
+
+    // ---- before the request runs
+
+    private void replay(Step.ReplayBlock step) {
+        var replay = new BlockReplay(
+                session,
+                step.recorded(),
+                step.includesRequest() ? request.executed() : List.of(),
+                report.arrivalNanos());
+        await(new Replaying(replay), replay.run(step.timeout()), replayed -> {
+            report.listener().replayed(replayed.result() instanceof BlockReplay.Continued);
+            if (replay.excludesForeignWrites()) {
+                machine.excludeForeignWrites();
+            }
+            switch (replayed.result()) {
+                case BlockReplay.Continued(Target target) -> transaction = new Transaction.Block(target, 'T');
+                case BlockReplay.Abandoned() -> journal.clear();
+                case BlockReplay.Fatal(SqlError error) -> session.end(error);
+            }
+            perform(new Step.Repeat());
+        });
+    }
+
+    private void prepare(Step.Prepare step) {
+        phase = new Preparing();
+        Target block = transaction instanceof Transaction.Block open ? open.target() : null;
+        var _ = preparation.start(step, block).onSuccess(this::prepared);
+        if (preparation.waitsForCluster() || machine.mayHaveRun()) {
+            startStatementTimer();
+        }
+    }
+
+    private void prepared(Readiness readiness) {
+        perform(machine.prepared(readiness));
     }
 
     /** PostgreSQL counts neither the wait for a backend nor an earlier attempt. Within a block, only it knows the limit. */
     private void startStatementTimer() {
         if (statementTimer != NO_TIMER
-                || step instanceof Ended
-                || isInBlock()
+                || phase instanceof Ended
+                || !(transaction instanceof Transaction.None)
                 || request.executed().size() != 1
-                || !(effects.has(Kind.READ) || effects.has(Kind.WRITE))
+                || !(machine.effects().has(Kind.READ) || machine.effects().has(Kind.WRITE))
                 || state.statementTimeout().isZero()) {
             return;
         }
-        Duration left = state.statementTimeout().minusNanos(System.nanoTime() - arrivalNanos);
-        statementTimer = Stages.schedule(
-                session.loop(),
-                left,
-                () -> session.handle(() -> {
-                    cancellation = Errors.STATEMENT_TIMEOUT;
-                    cancel();
-                }));
+        Duration left = state.statementTimeout().minus(report.age());
+        statementTimer =
+                Stages.schedule(session.loop(), left, () -> session.handle(() -> cancel(Errors.STATEMENT_TIMEOUT)));
     }
 
-    /** Returns false if the block must stay rolled back. */
-    private boolean startReplay() {
-        ClientSettings inBlock = journal.settings();
-        if (inBlock == null
-                || isCancelled
-                || BlockEnd.comesFirst(request, Kind.ROLLBACK)
-                || recovery.mayQueryHaveWritten() // After the end of the block.
-                || journal.needsPortal(request)
-                || !(preparation.route(request, Site.LEADER) instanceof Route.Run run
-                        && run.settings().replays())) {
-            return false;
-        }
-        var replay =
-                new BlockReplay(session, inBlock, recovery.mayHaveRun() ? request.executed() : List.of(), arrivalNanos);
-        await(
-                new Replaying(replay),
-                replay.run(inBlock.strongerOf(run.settings()).timeout()),
-                replayed -> {
-                    session.shared().listener().get().replayed(replayed.result() instanceof BlockReplay.Continued);
-                    if (replay.excludesForeignWrites()) {
-                        recovery.excludeForeignWrites();
-                    }
-                    switch (replayed.result()) {
-                        case BlockReplay.Continued(Target target) -> transaction = new Transaction.Block(target, 'T');
-                        case BlockReplay.Abandoned() -> journal.clear();
-                        case BlockReplay.Fatal(SqlError error) -> session.end(error);
-                    }
-                    preparation.restartTimeout();
-                    dispatch();
-                });
-        return true;
-    }
-
-    /**
-     * PostgreSQL answers the COMMIT of a failed block with ROLLBACK, which drivers take for success. The earlier error may have gone to
-     * a request whose answer the driver has discarded, so a COMMIT always fails.
-     */
-    private void failInLostBlock() {
-        boolean commits = BlockEnd.comesFirst(request, Kind.COMMIT);
-        boolean isExplained = transaction.status() == 'E' && !commits && !effects.has(Kind.SUBTRANSACTION);
-        fail(isExplained ? Errors.IN_FAILED_BLOCK : recovery.errorFor(Errors.ROLLED_BACK), !commits, isReadyDue());
-    }
-
-    private void cancelled() {
-        if (transaction instanceof Transaction.Lost && BlockEnd.comesFirst(request, Kind.COMMIT)) {
-            fail(recovery.errorFor(cancellation), false, isReadyDue());
-        } else {
-            giveUp(cancellation);
-        }
-    }
-
-    private boolean needsNoServer() {
-        return switch (transaction) {
-            case Transaction.Lost _ -> Cleanups.suitsLostBlock(request, state.statements());
-            case Transaction.None _ -> !state.hasLastBackend() && Cleanups.onlyFrees(request, state.statements());
-            case Transaction.Block _ -> false;
-        };
-    }
-
-    private void answerWithoutServer() {
-        state.answeredWithoutTarget(request);
-        output.add(FixedAnswer.to(request));
-        if (!effects.endsInBlock()) {
+    private void openFailedBlock(Plan.Run plan, Target target) {
+        journal.clear();
+        call(target.call(new Script().add("BEGIN").fail().end(), 1, Preparation.callLimit(plan.settings())), failed -> {
             output.revertReports();
-        }
-        end(effects.endsInBlock() ? transaction : Transaction.NONE, isReadyDue(), null);
-    }
-
-    private void prepared(Preparation.Result result) {
-        switch (result) {
-            case Preparation.Ready(Route.Run run, Target target) -> run(run, target);
-            case Preparation.Retry() -> dispatch();
-            case Preparation.Invalid(SqlError error) -> reject(error);
-            case Preparation.Refused(SqlError error) -> giveUp(error);
-            case Preparation.Unavailable(ClientSettings settings, SqlError error) -> {
-                reportRead(settings, ReadPlace.REFUSED);
-                giveUp(error);
-            }
-            case Preparation.Fatal(SqlError error) -> session.end(error);
-        }
-    }
-
-    private void run(Route.Run run, Target target) {
-        recovery.attemptBegins(System.nanoTime());
-        if (isCancelled || target.loss() != null) {
+            transaction = failed.succeeded() ? new Transaction.Block(target, 'E') : transaction;
             dispatch();
-        } else if (transaction instanceof Transaction.Lost) {
-            // The request's ROLLBACK needs a block, for example for AND CHAIN.
-            journal.clear();
-            call(target.call(new Script().add("BEGIN").fail().end(), 1, Preparation.callLimit(run)), failed -> {
-                output.revertReports();
-                transaction = failed.succeeded() ? new Transaction.Block(target, 'E') : transaction;
-                dispatch();
-            });
-        } else if (state.hasRefusedStatements() && transaction.status() != 'E') {
-            define(run, new RefusedStatements(state, request, target));
-        } else {
-            deliver(run, target);
-        }
+        });
     }
 
-    private void define(Route.Run run, RefusedStatements refused) {
+    private void define(Plan.Run plan, RefusedStatements refused) {
         Target target = refused.target();
-        Future<Optional<SqlError>> defined = refused.prepareNext(run, isInBlock());
+        Future<Optional<SqlError>> defined = state.hasRefusedStatements() && transaction.status() != 'E'
+                ? refused.prepareNext(plan, !(transaction instanceof Transaction.None))
+                : null;
         if (defined == null) {
-            deliver(run, target);
+            signal(plan, target);
             return;
         }
         await(
@@ -283,223 +249,145 @@ final class Execution {
                 defined,
                 refusal -> call(cancelling, _ -> {
                     SqlError error = refusal.succeeded() ? refusal.result().orElse(null) : null;
-                    if (isCancelled || target.loss() != null) {
+                    if (machine.isCancelled() || target.loss() != null) {
                         dispatch();
                     } else if (error != null) {
-                        reject(error);
+                        prepared(new Readiness.Invalid(error));
                     } else {
-                        define(run, refused);
+                        define(plan, refused);
                     }
                 }));
     }
 
-    private void deliver(Route.Run run, Target target) {
+    private void signal(Plan.Run plan, Target target) {
         signal = signal != null || transaction.status() == 'E' ? signal : LoginSignal.of(session, request);
         if (signal == null) {
-            deliverAsItIs(run, target);
+            send(plan, target);
             return;
         }
-        call(signal.prepare(target), prepared -> {
-            if (isCancelled || target.loss() != null) {
+        call(signal.prepare(target), signalled -> {
+            if (machine.isCancelled() || target.loss() != null) {
                 dispatch();
-            } else if (prepared.failed()) {
-                giveUp(prepared.cause() instanceof SqlFailure refused ? refused.error() : Errors.NO_LEADER);
+            } else if (signalled.failed()) {
+                prepared(new Readiness.Refused(
+                        signalled.cause() instanceof SqlFailure refused ? refused.error() : Errors.NO_LEADER));
             } else {
-                deliverAsItIs(run, target);
+                send(plan, target);
             }
         });
     }
 
-    private void deliverAsItIs(Route.Run run, Target target) {
-        if (run.delivery() != Delivery.KEYED && !mayHideKeyedWrite(run, target)) {
-            send(run, target);
-        } else if (request.isOneTransaction()) {
-            runKeyed(run, target);
-        } else {
-            reject(RequestRouter.KEY_NEEDS_WHOLE_REQUEST);
-        }
-    }
-
-    /** The router does not know the stored code. Code that the node has not read may write. */
-    private boolean mayHideKeyedWrite(Route.Run run, Target target) {
-        return run.settings().idempotencyKey() != null
-                && run.site() == Site.LEADER
-                && !isInBlock()
-                && RequestRouter.isKeyable(request, effects)
-                && (state.footprintAtPrimary(request.executed()).mayHideWrite()
-                        || (effects.has(Kind.READ) && request.isOneTransaction() && !state.knowsCodeAt(target)));
-    }
-
     // ---- while it runs
 
-    private void send(Route.Run run, Target target) {
-        Watch.Kind watch = watchFor(run, target);
-        if (watch != null && target.server() instanceof Server.OfTerm primary) {
-            WatchedWrite begun = session.blockWatch().takeForCommit(target);
-            recovery.watch(
-                    begun != null ? begun : replication.watch(primary.term()),
-                    watch,
-                    run.settings().timeout());
+    private void send(Plan.Run plan, Target target) {
+        attemptNanos = System.nanoTime();
+        if (plan.delivery() == Delivery.KEYED) {
+            runKeyed(plan, target);
+            return;
         }
-        reportRead(run.settings(), ReadPlace.of(target.server()));
+        Watch logs = watch(plan.delivery(), target);
+        report.routed(plan.effects(), plan.settings(), ReadPlace.of(target.server()));
         journal.begin(
-                isInBlock(),
-                run.site() == Site.LEADER
-                        && effects.endsInBlock()
-                        && run.settings().replays()
-                        && session.shared().defaults().replays());
-        send(begin(run, target), run, request);
-        if (watch == Watch.Kind.WRITE
+                !(transaction instanceof Transaction.None),
+                plan.isRecorded() && session.shared().defaults().replays());
+        write(begin(plan, target), request, plan.site() == Site.LEADER ? Control.Start.of(plan, logs) : null);
+        if (plan.delivery() == Delivery.WATCHED
                 && (request.last().type() == 'Q' || session.targets().pipelineOpensBlock())) {
             target.endsWithOwnStatement(); // The leader's COMMIT.
         }
     }
 
-    private Watch.@Nullable Kind watchFor(Route.Run run, Target target) {
-        if (run.delivery() == Delivery.WATCHED) {
-            return Watch.Kind.WRITE;
+    /** Begins to watch the log. Returns what the attempt must log; null for nothing. */
+    private @Nullable Watch watch(Delivery delivery, Target target) {
+        if (delivery == Delivery.MARKED) {
+            return session.blockWatch().write(target, request.executed().getLast());
         }
-        if (transaction.status() == 'T'
-                && target.marksCommits()
-                && BlockEnd.isCommit(request)
-                && state.isCommitTraceable()) {
-            return state.mayHaveNotified() ? Watch.Kind.NOTIFYING_COMMIT : Watch.Kind.COMMIT;
+        if (!delivery.isWatched() || !(target.server() instanceof Server.OfTerm primary)) {
+            return null;
         }
-        return null;
+        WatchedWrite begun = session.blockWatch().takeForCommit(target);
+        watch = begun != null ? begun : replication.watch(primary.term());
+        Watch.Kind kind = switch (delivery) {
+            case WATCHED_COMMIT -> Watch.Kind.COMMIT;
+            case WATCHED_NOTIFYING_COMMIT -> Watch.Kind.NOTIFYING_COMMIT;
+            default -> Watch.Kind.WRITE;
+        };
+        return new Watch(kind, watch.id());
     }
 
     /** Continues a request that the thin path has sent, and of whose answer nothing has been taken. */
     void takeOver(ThinRequest sent) {
-        arrivalNanos = sent.sentNanos();
-        recovery.attemptBegins(arrivalNanos);
-        WatchedWrite watch = sent.watch();
-        if (watch != null) {
-            recovery.watch(watch, Watch.Kind.WRITE, sent.run().settings().timeout());
-        }
-        Exchange exchange = begin(sent.run(), sent.target());
-        exchange.announce(request);
-        exchange.pass(request, new Outbox());
+        attemptNanos = sent.sentNanos();
+        watch = sent.watch();
+        machine.sent(sent.plan());
+        begin(sent.plan(), sent.target()).pass(request, new Outbox());
     }
 
-    private Exchange begin(Route.Run run, Target target) {
-        boolean mayBeRepeated = !isInBlock() && (!effects.mayCommit() || run.site() == Site.STANDBY);
-        output.begin((mayBeRepeated || recovery.isWatching()) && request.isComplete());
-        var exchange = new Exchange(target, state, output, isInBlock());
-        step = new Running(exchange, run, Future.succeededFuture());
+    private Exchange begin(Plan.Run plan, Target target) {
+        output.begin(plan.holdsAnswer() && request.isComplete());
+        Exchange begun = announce(target);
+        phase = new Running(begun, Future.succeededFuture());
+        return begun;
+    }
+
+    private Exchange announce(Target target) {
+        exchange = new Exchange(target, state, output);
+        exchange.announce(request, machine.effects().endsInBlock());
         return exchange;
     }
 
-    private void send(Exchange exchange, Route.Run run, Request part) {
-        exchange.announce(part);
+    private Exchange exchange() {
+        return Objects.requireNonNull(exchange);
+    }
+
+    private void write(Exchange running, Request part, Control.@Nullable Start start) {
         var toTarget = new Outbox();
-        Control.Start start = null;
-        if (run.site() == Site.LEADER
-                && (exchange.hasOnePart() || !part.executed().isEmpty())) {
-            Watch watch = exchange.hasOnePart() && endsWithWriteInBlock()
-                    ? session.blockWatch()
-                            .write(exchange.target(), request.executed().getLast())
-                    : recovery.watch();
-            start = start(run, exchange.effects(), part, watch);
+        if (start != null) {
             toTarget.add(start.encode());
         }
         int startBytes = toTarget.size();
-        exchange.pass(part, toTarget);
+        running.pass(part, toTarget);
         if (toTarget.size() > 0) {
             Buffer bytes = toTarget.take();
             journal.sent(part, start, bytes.slice(startBytes, bytes.length()));
-            exchange.target().write(bytes);
+            running.target().write(bytes);
         }
-    }
-
-    private boolean endsWithWriteInBlock() {
-        return effects.endsInBlock()
-                && !effects.mayCommit()
-                && effects.hasOnly(WITHIN_TRANSACTION)
-                && request.isOneTransaction()
-                && request.last().type() == 'S'
-                && !request.executed().isEmpty()
-                && request.executed().getLast().kind() == Kind.WRITE;
-    }
-
-    private Control.Start start(Route.Run run, Effects sent, Request part, @Nullable Watch watch) {
-        Set<Trait> reached = state.planAtPrimary(part.executed());
-        if (reached.contains(Trait.HIDDEN_WRITE)) {
-            sent.addHiddenWrite();
-            effects.addHiddenWrite();
-        }
-        boolean usesSlots = sent.has(Trait.SLOT) || reached.contains(Trait.SLOT);
-        boolean mayCommit = mayWrite(sent) || (sent.readsOutsideBlock() && reached.contains(Trait.COMMIT_MODE));
-        boolean commitsAsynchronously = mayCommit && state.commitsWithoutWaiting();
-        boolean usesSequences = sent.has(Trait.SEQUENCE) || reached.contains(Trait.SEQUENCE);
-        // It may advance a sequence, read a slot, or keep its commit from waiting.
-        boolean showsUnknownCode = (mayWrite(sent) || sent.has(Kind.READ) || sent.has(Kind.CURSOR))
-                && state.reachesUnknownCode(part.executed());
-        // The commit of a watched write waits, and covers the WAL of its sequences.
-        boolean needsBarrier =
-                usesSlots || (usesSequences && !recovery.isWatching()) || commitsAsynchronously || showsUnknownCode;
-        // The commit of a watched or keyed write has its id, and is decided before the answer leaves.
-        boolean showsIds = (sent.has(Trait.TRANSACTION_IDS) || reached.contains(Trait.TRANSACTION_IDS))
-                && (run.delivery() == Delivery.PLAIN || !sent.mayCommit());
-        boolean needsConfirmation = run.freshness() == Freshness.CONFIRMED_LEADER;
-        boolean takesLock = sent.has(Trait.ADVISORY_LOCK) || reached.contains(Trait.ADVISORY_LOCK);
-        boolean mayBeStale = run.settings().readLevel() == ReadLevel.LOCAL && !takesLock;
-        boolean needsMajority = !mayBeStale || mayWrite(sent) || needsBarrier || needsConfirmation;
-        return new Control.Start(
-                needsConfirmation,
-                needsBarrier,
-                needsMajority,
-                usesSlots,
-                showsIds,
-                commitsAsynchronously,
-                mayBeStale,
-                run.settings().timeout(),
-                watch);
-    }
-
-    private boolean mayWrite(Effects sent) {
-        return sent.mayCommit() || (sent.readsOutsideBlock() && (sent.callsRoutines() || preparation.needsPrimary()));
     }
 
     /** Whether the request runs and needs more messages. */
     boolean takesInput(boolean isWithinMessage) {
-        return step instanceof Running(Exchange exchange, Route.Run _, Future<?> admission)
+        return phase instanceof Running(Exchange running, Future<?> admission)
                 && admission.isComplete()
-                && !exchange.target().isFull()
-                && (isWithinMessage || exchange.takesInput());
+                && !running.target().isFull()
+                && (isWithinMessage || running.takesInput());
     }
 
-    /** Passes on a later part. Its site is fixed, and PostgreSQL may be busy, so a refusal can only end the target or the session. */
+    /** Takes a later part. */
     void resume(Request part) {
-        Running running = (Running) step;
-        Exchange exchange = running.exchange;
-        if (!exchange.effects().endsInBlock() && !exchange.hasFailed()) {
-            RequestRouter.refuseKeyedWrite(part, state.view(null));
-        }
-        if (!exchange.hasFailed() && !state.statements().admit(part)) {
-            throw new SqlFailure(endingError(Errors.TOO_MANY_STATEMENTS));
-        }
         preparation.restartTimeout();
-        Route route = part.executed().isEmpty() ? running.route : preparation.route(part, running.route.site());
-        Route.Run run = route instanceof Route.Run next ? next : running.route;
-        if (route instanceof Route.Refuse && run.site() == Site.STANDBY) {
-            exchange.target().lose(Loss.STALLED);
-            return;
-        }
-        Future<ReadGrant> grant = part.mentioned().isEmpty()
-                ? Future.succeededFuture(new ReadGrant.Local(0))
-                : preparation.freshness(run, part);
-        await(new Running(exchange, running.route, grant), grant, granted -> {
+        perform(machine.nextPart(part, exchange().hasFailed()));
+    }
+
+    private void sendPart(Request part, Plan.Run plan) {
+        Exchange running = exchange();
+        Future<ReadGrant> grant = part.mentioned().isEmpty() ? Preparation.GRANTED : preparation.freshness(plan, part);
+        await(new Running(running, grant), grant, granted -> {
             if (granted.result() instanceof ReadGrant.Local) {
-                send(exchange, run, part);
+                running.announce(part, plan.effects().endsInBlock());
+                write(
+                        running,
+                        part,
+                        plan.site() == Site.LEADER && !part.executed().isEmpty() ? Control.Start.of(plan, null) : null);
             } else {
-                exchange.target().lose(Loss.STALLED);
+                running.target().lose(Loss.STALLED);
             }
         });
     }
 
     /** Takes a frame if it belongs to the answer. */
     boolean take(Target target, Frames received) {
-        if (!(step instanceof Running running) || !running.exchange.target().equals(target)) {
+        if (!(phase instanceof Running(Exchange running, Future<?> _))
+                || !running.target().equals(target)) {
             return false;
         }
         Frames frame = signal == null ? received : signal.corrected(received);
@@ -507,40 +395,31 @@ final class Execution {
             return true;
         }
         journal.received(frame);
-        running.exchange.take(
+        running.take(
                 target.server() instanceof Server.OwnStandby
                         ? BackendErrors.explained(frame, target.processId(), replication.failureCauses())
                         : frame);
-        if (running.exchange.status() != 0) {
-            answered(running.exchange, target.appliedIndex());
+        if (running.status() != 0) {
+            answered(running);
         }
         return true;
     }
 
-    private void runKeyed(Route.Run run, Target target) {
+    private void runKeyed(Plan.Run plan, Target target) {
         var content = new RequestContent(request, state.statements().all(), state.dialect());
         var probe = new SettingsProbe(session.startup().settingNames(), state, request.executed());
-        Exchange exchange = announced(target);
-        String key = Objects.requireNonNull(run.settings().idempotencyKey());
-        var write =
-                new KeyedWrite(session.targets(), target, request, key, start(run, exchange.effects(), request, null));
-        Footprint reached = state.footprintAtPrimary(request.executed());
-        Future<List<Buffer>> answers = write.run(effects.mayCommit(), content, probe);
-        await(new Calling(target), answers, answered -> {
+        Exchange announced = announce(target);
+        String key = Objects.requireNonNull(plan.settings().idempotencyKey());
+        var write = new KeyedWrite(session.targets(), target, request, key, Control.Start.of(plan, null));
+        Footprint reached = state.latestCode(Site.LEADER).behind(request.executed());
+        await(new Calling(target), write.run(plan.effects().mayCommit(), content, probe), answered -> {
             if (answered.succeeded()) {
                 usesKey = write.hasUsedKey();
-                play(
-                        exchange,
-                        write.isRepetition() ? repeated(answered.result(), reached) : answered.result(),
-                        target.appliedIndex());
-                return;
-            }
-            recovery.after(write);
-            state.rollBack();
-            if (Objects.requireNonNull(target.loss()).isStalled()) {
-                giveUp(Errors.NO_LEADER);
+                play(announced, write.isRepetition() ? repeated(answered.result(), reached) : answered.result());
             } else {
-                repeat();
+                Cause cause = Objects.requireNonNull(target.loss()).isStalled() ? Cause.STALL : Cause.FAILURE;
+                perform(machine.keyedWriteLost(
+                        new LostAttempt(cause, isLong(), write.mayHaveCommitted(), LostAttempt.Shown.NOTHING)));
             }
         });
     }
@@ -548,180 +427,150 @@ final class Execution {
     /** The stored answer, with a warning if the request would have changed this session. */
     private List<Buffer> repeated(List<Buffer> answers, Footprint reached) {
         state.skipped(request.executed());
-        boolean lacksChanges = state.isStateLost()
-                || (reached.pin() != null && state.isPinning())
-                || (reached.traits().contains(Trait.RELEASES) && state.pin() != null)
-                || !Collections.disjoint(reached.traits(), Effects.SESSION_CHANGES);
-        return lacksChanges
+        return state.isStateLost() || SessionChanges.areReached(reached, state.view())
                 ? Stream.concat(Stream.of(BackendMessage.warning(Errors.SESSION_NOT_CHANGED)), answers.stream())
                         .toList()
                 : answers;
     }
 
-    /** An exchange for a request that ends outside a block, and whose answer the node will {@link #play}. */
-    private Exchange announced(Target target) {
-        var exchange = new Exchange(target, state, output, isInBlock());
-        exchange.announce(request);
-        return exchange;
-    }
-
-    /** Answers the request with messages that the node has collected. */
-    private void play(Exchange exchange, List<Buffer> answers, long appliedIndex) {
+    /** Answers a request that ends outside a block with messages that the node has collected. */
+    private void play(Exchange announced, List<Buffer> answers) {
         output.begin(true);
-        exchange.pass(request, new Outbox());
-        var frames = new Frames();
-        for (Buffer answer : answers) {
-            frames.add(answer);
-            while (frames.next(Integer.MAX_VALUE)) {
-                exchange.take(frames);
-            }
-        }
-        exchange.ready('I');
-        answered(exchange, appliedIndex);
+        announced.play(request, answers);
+        answered(announced);
     }
 
     // ---- after the answer
 
-    private void answered(Exchange exchange, long appliedIndex) {
-        Target target = exchange.target();
-        if (exchange.isRefusedByStandby()
-                && exchange.canBeRepeated()
-                && !isInBlock()
-                && !replication.isReadReplica()
-                && !isCancelled) {
-            if (exchange.status() != 'I') {
-                target.close(true);
-            }
-            discard();
-            preparation.requirePrimary();
-            dispatch();
-            return;
+    private void answered(Exchange answered) {
+        perform(machine.answered(answered.failure(), answered.isRefusedByStandby(), answered.shown()));
+    }
+
+    private void complete(Exchange answered) {
+        Target target = answered.target();
+        if (!machine.effects().touchNoData()) {
+            state.saw(
+                    target.appliedIndex(),
+                    target.site() == Site.LEADER && machine.effects().mayWrite());
         }
-        if (recovery.mustBeReadOnly()
-                && SqlState.READ_ONLY_SQL_TRANSACTION.equals(exchange.failure())
-                && exchange.canBeRepeated()) {
-            discard();
-            giveUp(Errors.UNKNOWN_OUTCOME);
-            return;
-        }
-        if (!RequestRouter.seesNoData(exchange.effects()) || exchange.effects().mayCommit()) {
-            state.saw(appliedIndex, target.site() == Site.LEADER && mayWrite(exchange.effects()));
-        }
-        boolean isIdle = exchange.status() == 'I';
         if (cancelling.isComplete()) {
-            survey(exchange, isIdle);
+            survey(answered);
         } else { // A request to cancel must not hit a later statement.
-            call(cancelling, handled -> survey(exchange, isIdle));
+            call(cancelling, _ -> survey(answered));
         }
     }
 
-    private void survey(Exchange exchange, boolean isIdle) {
-        state.executed(exchange.target());
-        Future<List<SqlError>> survey = isIdle ? state.transactionEnded(exchange.target()) : null;
+    private void survey(Exchange answered) {
+        state.executed(answered.target());
+        Future<List<SqlError>> survey = answered.status() == 'I' ? state.transactionEnded(answered.target()) : null;
         if (survey == null) {
-            complete(exchange);
+            release(answered);
         } else {
-            call(survey, result -> surveyed(exchange, result));
+            call(survey, result -> surveyed(answered, result));
         }
     }
 
-    private void surveyed(Exchange exchange, AsyncResult<List<SqlError>> survey) {
-        Target target = exchange.target();
+    private void surveyed(Exchange answered, AsyncResult<List<SqlError>> survey) {
+        Target target = answered.target();
+        Loss loss = target.loss();
         boolean isStateLost =
-                survey.failed() && state.hasKnownChanges() && (target.loss() != null || target.site() == Site.STANDBY);
-        if (isStateLost
-                && target.loss() != null
-                && exchange.canBeRepeated()
-                && !exchange.effects().mayCommit()
-                && !isInBlock()) {
-            interrupted(exchange, Objects.requireNonNull(target.loss()));
+                survey.failed() && state.hasKnownChanges() && (loss != null || target.site() == Site.STANDBY);
+        if (isStateLost && loss != null && machine.canTakeBack(answered.shown())) {
+            interrupted(answered, loss);
             return;
         }
         if (survey.succeeded()) {
             survey.result().forEach(invalid -> output.add(BackendMessage.warning(invalid)));
-        } else if (target.loss() == null && target.site() == Site.LEADER) {
+        } else if (loss == null && target.site() == Site.LEADER) {
             state.surveyFailed();
         }
-        complete(exchange);
+        release(answered);
         if (isStateLost) {
             session.end(Errors.SETTINGS_LOST);
         }
     }
 
-    private void complete(Exchange exchange) {
-        if (exchange.effects().mayCommit()) {
-            reportWrite(exchange.hasFailed() ? WriteOutcome.FAILED : WriteOutcome.DONE);
-        }
-        if (exchange.effects().mayCommit() || exchange.effects().has(Kind.ROLLBACK)) {
+    private void release(Exchange answered) {
+        Effects effects = machine.effects();
+        report.answered(effects, answered.hasFailed());
+        if (effects.mayCommit() || effects.has(Kind.ROLLBACK)) {
             session.blockWatch().clear();
         }
-        char status = exchange.status();
+        char status = answered.status();
         if (status != 'I') {
-            journal.end(state.view(null).settings());
+            journal.end(state.settings());
         }
-        if (status != 'I' && exchange.effects().has(Kind.COMMIT)) {
+        if (status != 'I' && effects.has(Kind.COMMIT)) {
             state.committedBeforeBlock();
         }
-        end(
-                status == 'I' ? Transaction.NONE : new Transaction.Block(exchange.target(), status),
-                true,
-                exchange.failure());
+        isReadyDue = true;
+        end(status == 'I' ? Transaction.NONE : new Transaction.Block(answered.target(), status), answered.failure());
     }
 
-    // ---- failures
+    // ---- after a loss
 
     /** A target of the session has ended. */
     void lost(Target target, Loss loss) {
-        if (step instanceof Running running && running.exchange.target().equals(target)) {
-            interrupted(running.exchange, loss);
+        if (phase instanceof Running(Exchange running, Future<?> _)
+                && running.target().equals(target)) {
+            interrupted(running, loss);
         }
     }
 
-    private void interrupted(Exchange exchange, Loss loss) {
-        call(recovery.after(exchange, loss), verdict -> {
-            switch (verdict.result()) {
-                case RequestRecovery.Repeat() -> {
-                    discard();
-                    repeat();
-                }
-                case RequestRecovery.Replay(Buffer answer, long index) -> {
-                    output.discard();
-                    state.forgetAnswers(); // What the transaction has changed in the session is committed too.
-                    if (state.dropLocalReports()) {
-                        output.revertReports();
-                    }
-                    recovery.stopWatching();
-                    play(announced(exchange.target()), List.of(answer), index);
-                }
-                case RequestRecovery.Suspect() -> session.end(BackendErrors.SUSPECTED);
-                case RequestRecovery.Fail(SqlError error) -> abandon(exchange, error);
-            }
+    private void interrupted(Exchange lost, Loss loss) {
+        if (output.isOverfull()) {
+            output.flush(); // The session would do that during the inquiry.
+        }
+        LostAttempt.Shown shown = lost.shown();
+        boolean isLong = isLong();
+        boolean mayHaveRun = !loss.hadNoEffect() && !lost.isWithinOnlyCopy();
+        var inquiry = new LossInquiry(session.loop(), replication, lost.target(), loss);
+        call(
+                inquiry.cause(Duration.ofNanos(System.nanoTime() - attemptNanos), machine.canRepeat(shown)),
+                cause -> perform(machine.lost(new LostAttempt(cause.result(), isLong, mayHaveRun, shown))));
+    }
+
+    private boolean isLong() {
+        return System.nanoTime() - attemptNanos >= CrashReport.SUSPECT_AFTER.toNanos();
+    }
+
+    private void askLog(Duration timeout) {
+        Target target = exchange().target();
+        var inquiry = new LossInquiry(session.loop(), replication, target, Objects.requireNonNull(target.loss()));
+        Buffer fixedAnswer = BlockEnd.isCommit(request) ? FixedAnswer.to(request) : null;
+        call(inquiry.askLog(Objects.requireNonNull(watch), fixedAnswer, timeout), found -> {
+            logged = found.result();
+            state.saw(logged.index(), logged.index() > 0);
+            perform(machine.logged(logged.outcome()));
         });
     }
 
-    private void repeat() {
-        preparation.restartTimeout();
-        if (!recovery.mayRepeat()) {
-            session.end(BackendErrors.SUSPECTED);
-        } else if (!isInBlock() && state.reachesSlots(request.executed())) {
-            giveUp(Errors.UNKNOWN_OUTCOME); // A second attempt would skip what the first has consumed.
-        } else {
-            dispatch();
+    private void answerFromLog() {
+        output.discard();
+        state.forgetAnswers(); // What the transaction has changed in the session is committed too.
+        if (state.dropLocalReports()) {
+            output.revertReports();
         }
+        stopWatching();
+        play(
+                announce(exchange().target()),
+                List.of(Objects.requireNonNull(logged).answer()));
     }
 
-    /** Forgets an attempt of which the client has seen nothing. */
     private void discard() {
+        Exchange last = exchange();
+        if (last.status() == 'T' || last.status() == 'E') {
+            last.target().close(true);
+        }
         output.discard();
         state.rollBack();
-        recovery.stopWatching();
+        stopWatching();
     }
 
-    /** Reports the loss of a target that has got the request. */
-    private void abandon(Exchange exchange, SqlError error) {
+    private void abandon(boolean mayHaveCommitted) {
         boolean hasDelivered = output.hasDelivered();
-        if (hasDelivered || error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN)) {
-            state.executed(exchange.target());
+        if (hasDelivered || mayHaveCommitted) {
+            state.executed(exchange().target());
         }
         if (hasDelivered) {
             state.confirm();
@@ -729,82 +578,44 @@ final class Execution {
             output.discard();
         }
         state.rollBack();
-        Effects sent = exchange.effects();
-        boolean knowsOfBlock = isInBlock() || (hasDelivered && exchange.hasOpenedBlock());
-        boolean missesChange = (!sent.endsInBlock() || sent.has(Kind.COMMIT) || sent.has(Kind.ROLLBACK))
-                && (state.mayChangeSession(request.executed()) || exchange.mayChangeSessionLater());
-        if (output.isWithinMessage()) {
-            session.close();
-        } else if (mustEndSession(missesChange || (sent.endsInBlock() && !knowsOfBlock))) {
-            endSession(error);
-        } else {
-            fail(error, sent.endsInBlock(), exchange.isReadyDue());
+        isReadyDue = exchange().isReadyDue();
+    }
+
+    private void stopWatching() {
+        if (watch != null) {
+            watch.close();
+            watch = null;
         }
     }
 
-    /** Ends the request between two attempts, for a reason that PostgreSQL does not have. */
-    private void giveUp(SqlError reason) {
-        boolean staysInFailedBlock = isInBlock() && !endsBlockFirst();
-        if (mustEndSession(!staysInFailedBlock && state.mayChangeSession(request.executed()))) {
-            endSession(recovery.errorFor(reason));
-        } else {
-            reject(reason);
+    // ---- answers of the node
+
+    private void answerWithoutServer(boolean staysInBlock) {
+        state.answeredWithoutTarget(request);
+        output.add(FixedAnswer.to(request));
+        if (!staysInBlock) {
+            output.revertReports();
         }
+        end(staysInBlock ? transaction : Transaction.NONE, null);
     }
 
-    /**
-     * Drivers do not expect BEGIN, SET or DISCARD to fail: they send the next statement behind it, or ignore the answer. A client within
-     * this process does neither, and needs the error to tell that nothing was done.
-     */
-    private boolean mustEndSession(boolean isNotAsExpected) {
-        return isNotAsExpected && !session.isLocal();
-    }
-
-    private boolean endsBlockFirst() {
-        return BlockEnd.comesFirst(request, Kind.COMMIT) || BlockEnd.comesFirst(request, Kind.ROLLBACK);
-    }
-
-    /**
-     * Answers with an error although no PostgreSQL has got the request. Like any error, it aborts an open block. In PostgreSQL no error
-     * keeps a block from beginning or ending, so then the session ends.
-     */
-    private void reject(SqlError reason) {
-        SqlError error = recovery.errorFor(reason);
-        if (mustEndSession(isInBlock() ? endsBlockFirst() : effects.endsInBlock())) {
-            endSession(error);
-        } else if (transaction instanceof Transaction.Block(Target target, char _)) {
-            journal.clear();
-            call(target.call(new Script().fail().end(), 1, Preparation.CALL_MIN), failed -> {
-                output.add(RefusedStatements.response(error));
-                end(failed.succeeded() ? new Transaction.Block(target, 'E') : FAILED, isReadyDue(), error.sqlState());
-            });
-        } else {
-            usesKey |= effects.mayCommit() && !isInBlock();
-            fail(error, isInBlock(), isReadyDue());
-        }
-    }
-
-    private void fail(SqlError error, boolean isBlockOpen, boolean isReadyDue) {
-        reportFailure(error);
+    private void fail(SqlError error, boolean staysInBlock) {
+        report.failed(machine.effects(), error);
         state.closedWithoutTarget(request);
         output.add(RefusedStatements.response(error));
         output.revertReports();
-        end(isBlockOpen ? FAILED : Transaction.NONE, isReadyDue, error.sqlState());
+        end(staysInBlock ? FAILED : Transaction.NONE, error.sqlState());
     }
 
-    private void endSession(SqlError error) {
-        reportFailure(error);
-        session.end(error);
+    private void failBlock(SqlError error, Target target) {
+        journal.clear();
+        call(target.call(new Script().fail().end(), 1, Preparation.CALL_MIN), failed -> {
+            output.add(RefusedStatements.response(error));
+            end(failed.succeeded() ? new Transaction.Block(target, 'E') : FAILED, error.sqlState());
+        });
     }
 
-    private void reportFailure(SqlError error) {
-        if (effects.mayCommit()) {
-            boolean isUnknown = error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN);
-            reportWrite(isUnknown ? WriteOutcome.UNKNOWN : WriteOutcome.NOT_DONE);
-        }
-    }
-
-    private void end(Transaction next, boolean isReadyDue, @Nullable String failure) {
+    private void end(Transaction next, @Nullable String failure) {
         close();
         state.parseSettings().requestEnded(next instanceof Transaction.Block);
         if (!(next instanceof Transaction.Block)) {
@@ -812,7 +623,7 @@ final class Execution {
             session.blockWatch().clear();
         }
         if (failure != null) {
-            session.shared().listener().get().failed(failure);
+            report.listener().failed(failure);
         }
         if (usesKey) {
             state.clearKey();
@@ -822,15 +633,16 @@ final class Execution {
 
     // ---- events of the session
 
-    void cancel() {
-        isCancelled = true;
-        Target target = switch (step) {
+    /** The request gets this error, unless PostgreSQL answers it. */
+    void cancel(SqlError error) {
+        machine.cancel(error);
+        Target target = switch (phase) {
             case Running running -> running.exchange.target();
             case Calling calling -> calling.keyed;
             case Defining defining -> defining.target;
             case Preparing _, Replaying _, Ended _ -> null;
         };
-        if (step instanceof Replaying(BlockReplay replay)) {
+        if (phase instanceof Replaying(BlockReplay replay)) {
             replay.stop();
         } else if (preparation.waitsForCluster()) {
             dispatch();
@@ -848,7 +660,7 @@ final class Execution {
 
     /** Whether the client has seen answers since its last transaction ended. */
     boolean hasShownEffects() {
-        return isInBlock() || output.hasDelivered();
+        return !(transaction instanceof Transaction.None) || output.hasDelivered();
     }
 
     void clusterChanged() {
@@ -864,20 +676,17 @@ final class Execution {
 
     /** About the memory that the request uses. */
     long heapBytes() {
-        return requestBytes + (step instanceof Running running ? running.exchange.heapBytes() : 0);
+        return requestBytes + (exchange == null ? 0 : exchange.heapBytes());
     }
 
     /** The error with which the session ends now for this reason. It must not deny a commit. */
     SqlError endingError(SqlError reason) {
-        boolean mayCommit = step instanceof Running running
-                ? mayWrite(running.exchange.effects())
-                : !(step instanceof Preparing) && mayWrite(effects);
-        return mayCommit ? Errors.unknownOutcome(reason) : recovery.errorFor(reason);
+        return phase instanceof Preparing ? machine.errorFor(reason) : machine.errorWhileRunning(reason);
     }
 
     /** Whether the answer may leave as it arrives. */
     boolean isRunning() {
-        return step instanceof Running;
+        return phase instanceof Running;
     }
 
     /**
@@ -885,27 +694,27 @@ final class Execution {
      * only when it sends.
      */
     boolean mustFinish() {
-        return switch (step) {
-            case Running running ->
-                recovery.isWatching() || (mayWrite(running.exchange.effects()) && !output.hasDelivered());
+        return switch (phase) {
+            case Running _ -> watch != null || (machine.effects().mayWrite() && !output.hasDelivered());
             case Calling calling when calling.keyed != null -> true;
-            case Preparing _, Calling _, Defining _, Replaying _ -> effects.mayCommit() || effects.readsOutsideBlock();
+            case Preparing _, Calling _, Defining _, Replaying _ ->
+                machine.effects().endsTransaction();
             case Ended _ -> false;
         };
     }
 
     /** Stops a query that nobody waits for. What may write is left to PostgreSQL, which may notice the closed connection. */
     void clientGone() {
-        if (step instanceof Running running && !mayWrite(running.exchange.effects())) {
+        if (phase instanceof Running running && !machine.effects().mayWrite()) {
             var _ = running.exchange.target().cancel();
-        } else if (step instanceof Defining(Target target)) {
+        } else if (phase instanceof Defining(Target target)) {
             var _ = target.cancel();
         }
     }
 
     void close() {
-        Step last = step;
-        step = new Ended();
+        Phase last = phase;
+        phase = new Ended();
         if (last instanceof Replaying(BlockReplay replay)) {
             replay.stop();
         }
@@ -913,45 +722,24 @@ final class Execution {
             session.loop().owner().cancelTimer(statementTimer);
         }
         preparation.stop();
-        recovery.stopWatching();
+        stopWatching();
     }
 
     private <T> void call(Future<T> call, Consumer<AsyncResult<T>> next) {
         await(new Calling(null), call, next);
     }
 
-    /** Continues when the future completes, unless something else has ended the step before. */
-    @SuppressWarnings("ReferenceEquality") // An equal step may be a later one.
-    private <T> void await(Step waiting, Future<T> future, Consumer<AsyncResult<T>> next) {
-        if (step instanceof Ended) {
+    /** Continues when the future completes, unless something else has ended the phase before. */
+    @SuppressWarnings("ReferenceEquality") // An equal phase may be a later one.
+    private <T> void await(Phase waiting, Future<T> future, Consumer<AsyncResult<T>> next) {
+        if (phase instanceof Ended) {
             return;
         }
-        step = waiting;
+        phase = waiting;
         var _ = future.onComplete(result -> session.handle(() -> {
-            if (step == waiting) {
+            if (phase == waiting) {
                 next.accept(result);
             }
         }));
-    }
-
-    private boolean isInBlock() {
-        return !(transaction instanceof Transaction.None);
-    }
-
-    private boolean isReadyDue() {
-        return request.last().endsRequest();
-    }
-
-    private void reportRead(ClientSettings settings, ReadPlace place) {
-        if (effects.has(Kind.READ) && !effects.mayCommit()) {
-            session.shared()
-                    .listener()
-                    .get()
-                    .readRouted(settings.readLevel(), place, Duration.ofNanos(System.nanoTime() - arrivalNanos));
-        }
-    }
-
-    private void reportWrite(WriteOutcome outcome) {
-        session.shared().listener().get().writeEnded(outcome, Duration.ofNanos(System.nanoTime() - arrivalNanos));
     }
 }

@@ -1,6 +1,6 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.request.Request;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;

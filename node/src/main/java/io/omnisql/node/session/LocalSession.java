@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.session.request.Errors;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.client.PostgresError;

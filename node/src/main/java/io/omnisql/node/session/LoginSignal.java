@@ -5,7 +5,7 @@ import io.omnisql.admin.SessionQuery;
 import io.omnisql.admin.SessionQuery.Signal;
 import io.omnisql.node.session.backend.Script;
 import io.omnisql.node.session.backend.Target;
-import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.request.Request;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;

@@ -17,6 +17,7 @@ import io.omnisql.node.session.login.ClientTls;
 import io.omnisql.node.session.login.RoleLookup;
 import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.node.session.pool.Admission;
+import io.omnisql.node.session.request.Errors;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.node.session.wire.Sockets;

@@ -3,10 +3,11 @@ package io.omnisql.node.session;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.routing.Message;
-import io.omnisql.node.session.routing.Request;
-import io.omnisql.node.session.routing.Route;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Plan;
+import io.omnisql.node.session.plan.Site;
+import io.omnisql.node.session.request.Errors;
+import io.omnisql.node.session.request.Message;
+import io.omnisql.node.session.request.Request;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Messages;
@@ -50,7 +51,7 @@ final class RefusedStatements {
 
     /** Tries the next statement; null if none is left. The result is the error with which the request would begin, if any. */
     @Nullable
-    Future<Optional<SqlError>> prepareNext(Route.Run run, boolean isInBlock) {
+    Future<Optional<SqlError>> prepareNext(Plan.Run run, boolean isInBlock) {
         Set<String> replaced = new HashSet<>();
         boolean isFirst = true;
         for (Message message : request.messages()) {
@@ -74,7 +75,7 @@ final class RefusedStatements {
         }
         for (Statement statement : request.executed()) {
             if (statement.isDeallocation() && isDue(statement.name())) {
-                return state.prepareDeallocation(target, statement.name(), Preparation.callLimit(run))
+                return state.prepareDeallocation(target, statement.name(), Preparation.callLimit(run.settings()))
                         .map(Optional.empty());
             }
         }
@@ -91,14 +92,13 @@ final class RefusedStatements {
     }
 
     /** A request that a standby answers with 26000 runs again on the primary. */
-    private Future<Optional<SqlError>> prepare(Route.Run run, String name, boolean isInBlock, boolean isFirst) {
+    private Future<Optional<SqlError>> prepare(Plan.Run run, String name, boolean isInBlock, boolean isFirst) {
         boolean isPrimary = run.site() == Site.LEADER;
         boolean needsMajority = run.settings().readLevel() != ReadLevel.LOCAL;
         Buffer start = isPrimary
-                ? Control.Start.plain(needsMajority, run.settings().timeout(), null)
-                        .encode()
+                ? Control.Start.plain(needsMajority, run.settings().timeout()).encode()
                 : Buffer.buffer();
-        return state.prepareAgain(target, name, start, isInBlock, Preparation.callLimit(run))
+        return state.prepareAgain(target, name, start, isInBlock, Preparation.callLimit(run.settings()))
                 .map(error -> error.or(() -> Optional.of(Errors.RESULT_TYPE_CHANGED))
                         .filter(_ -> isFirst && isPrimary && state.isRefusedAt(target, name)));
     }

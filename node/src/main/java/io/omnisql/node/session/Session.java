@@ -9,15 +9,16 @@ import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Targets;
 import io.omnisql.node.session.memory.MemoryBudget;
-import io.omnisql.node.session.routing.Message;
-import io.omnisql.node.session.routing.PlainRequest;
-import io.omnisql.node.session.routing.PreparedStatements;
-import io.omnisql.node.session.routing.Request;
-import io.omnisql.node.session.routing.RequestMemory;
-import io.omnisql.node.session.routing.RequestReader;
-import io.omnisql.node.session.routing.RequestRouter;
-import io.omnisql.node.session.routing.RequestRouter.ClusterView;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.ClusterView;
+import io.omnisql.node.session.plan.EffectiveSettings;
+import io.omnisql.node.session.plan.Site;
+import io.omnisql.node.session.request.Errors;
+import io.omnisql.node.session.request.Message;
+import io.omnisql.node.session.request.PlainRequest;
+import io.omnisql.node.session.request.PreparedStatements;
+import io.omnisql.node.session.request.Request;
+import io.omnisql.node.session.request.RequestMemory;
+import io.omnisql.node.session.request.RequestReader;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.node.session.wire.Stages;
@@ -101,6 +102,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
     private final RequestReader reader;
     private final ClientOutput output;
     private final Targets targets;
+    private final SessionFacts facts;
     private final Borrower borrower;
     private final LastStatement lastStatement;
     private final ActivityText activityText;
@@ -132,6 +134,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         this.reader = new RequestReader(statements, requestMemory, shared.defaults());
         this.output = new ClientOutput(client, state, shared.replication());
         this.targets = new Targets(loop, shared.servers(), this, startup.parameters());
+        this.facts = new SessionFacts(state, targets.placement(), journal, isLocal);
         BackendPools pools = isLocal || targets.isSuperuser() ? null : shared.pools();
         this.borrower = new Borrower(targets, state, pools, () -> loop.runOnContext(_ -> handle(this::survey)));
         this.lastStatement = new LastStatement(statements);
@@ -141,7 +144,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
                 state,
                 lastStatement,
                 shared.replication(),
-                () -> Preparation.callLimit(state.view(null).settings()));
+                () -> Preparation.callLimit(state.settings()));
     }
 
     Startup startup() {
@@ -158,6 +161,10 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
 
     SessionState state() {
         return state;
+    }
+
+    SessionFacts facts() {
+        return facts;
     }
 
     BlockJournal journal() {
@@ -337,7 +344,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
 
     private void accountForMemory() {
         if (requestMemory.isWaiting()) {
-            memoryWait.start(state.view(null).settings().timeout());
+            memoryWait.start(state.settings().timeout());
         } else {
             memoryWait.stop();
         }
@@ -371,8 +378,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
             borrower.retain();
             current = new Surveying();
             var _ = state.lookUpDeferred()
-                    .transform(_ -> borrower.inspect(
-                            Preparation.callLimit(state.view(null).settings())))
+                    .transform(_ -> borrower.inspect(Preparation.callLimit(state.settings())))
                     .onComplete(_ -> handle(() -> {
                         count(state.pin());
                         current = new Ready(Transaction.NONE);
@@ -383,7 +389,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
 
     /** PostgreSQL runs a statement, and reports its error, without a Sync or Flush. Only an idempotency key needs the whole request. */
     private void clientPaused() {
-        if (reader.isBetweenMessages() && !RequestRouter.hasKey(reader.waiting(), state.view(null))) {
+        if (reader.isBetweenMessages() && !EffectiveSettings.haveKey(reader.waiting(), state.view())) {
             reader.endPart();
         }
     }
@@ -436,8 +442,8 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
     private void leaveThinPath() {
         if (current instanceof Passing(ThinRequest thin)) {
             current = new Ready(thin.transaction());
-            var execution =
-                    new Execution(this, Objects.requireNonNull(reader.next(state.dialect())), thin.transaction());
+            var execution = new Execution(
+                    this, Objects.requireNonNull(reader.next(state.dialect())), thin.transaction(), thin.sentNanos());
             current = new Busy(execution, false);
             execution.takeOver(thin);
         }
@@ -480,7 +486,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         }
         // The statements that follow may then go to another server, and a write can be watched.
         boolean isSyncOwn = request.isFlushedPreparation() && transaction instanceof Transaction.None;
-        var execution = new Execution(this, isSyncOwn ? request.synced() : request, transaction);
+        var execution = new Execution(this, isSyncOwn ? request.synced() : request, transaction, System.nanoTime());
         borrower.retain();
         output.release();
         current = new Busy(execution, isSyncOwn);
@@ -652,7 +658,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         if (!(current instanceof Busy busy)) {
             return Future.succeededFuture();
         }
-        handle(busy.execution::cancel);
+        handle(() -> busy.execution.cancel(Errors.CANCELED));
         return busy.execution.cancelling().mapEmpty();
     }
 

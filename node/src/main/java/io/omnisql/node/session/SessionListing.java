@@ -4,7 +4,7 @@ import io.omnisql.admin.SessionList;
 import io.omnisql.admin.SessionQuery;
 import io.omnisql.admin.SessionQuery.Signal;
 import io.omnisql.node.session.backend.Target;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Site;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;

@@ -2,8 +2,8 @@ package io.omnisql.node.session;
 
 import io.omnisql.admin.SessionQuery.Signal;
 import io.omnisql.node.session.backend.LastStatement;
-import io.omnisql.node.session.routing.Message;
-import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.request.Message;
+import io.omnisql.node.session.request.Request;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.sql.Statement;

@@ -3,22 +3,20 @@ package io.omnisql.node.session;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.session.RequestListener.ReadPlace;
 import io.omnisql.node.session.RequestListener.WriteOutcome;
-import io.omnisql.node.session.backend.ReadPlacement;
 import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.routing.PlainRequest;
-import io.omnisql.node.session.routing.Route;
-import io.omnisql.node.session.routing.Route.Delivery;
-import io.omnisql.node.session.routing.Route.Freshness;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Plan;
+import io.omnisql.node.session.plan.Plan.Freshness;
+import io.omnisql.node.session.plan.Planner;
+import io.omnisql.node.session.plan.Site;
+import io.omnisql.node.session.request.PlainRequest;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.Frames;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +29,7 @@ record ThinRequest(
         Session session,
         PlainRequest request,
         Transaction transaction,
-        Route.Run run,
+        Plan.Run plan,
         Target target,
         @Nullable WatchedWrite watch,
         long sentNanos) {
@@ -43,34 +41,30 @@ record ThinRequest(
             return null;
         }
         Target block = transaction instanceof Transaction.Block open ? open.target() : null;
-        boolean commits = block == null && !request.isRead();
         SessionState state = session.state();
-        ReadPlacement placement = session.targets().placement();
-        Route route = request.route(state.view(block == null ? null : block.site()), placement.view(Set.of()));
-        if (!(route instanceof Route.Run run)
-                || run.delivery() != (commits ? Delivery.WATCHED : Delivery.PLAIN)
+        if (!(Planner.plan(request, transaction.state(), session.facts()) instanceof Plan.Run run)
+                || !run.isThin()
                 || !isFresh(session, run)
-                || (block == null && placement.review(run, session.targets(), state))) {
+                || (block == null && session.targets().placement().review(run, session.targets(), state))) {
             return null;
         }
         Target target = block == null ? session.targets().get(run.site()) : block;
         if (target == null
                 || (block == null && !(target.server().isCurrent() && state.isSettledAt(target)))
                 || !state.isHarmlessAt(target, request.statement())
-                || (block == null && !state.knowsCodeAhead(target))
-                || (commits && state.commitsWithoutWaiting())) {
+                || (block == null && !state.knowsCodeAhead(target))) {
             return null;
         }
-        WatchedWrite watch = commits && target.server() instanceof Server.OfTerm primary
+        WatchedWrite watch = run.delivery().isWatched() && target.server() instanceof Server.OfTerm primary
                 ? session.shared().replication().watch(primary.term())
                 : null;
         return new ThinRequest(session, request, transaction, run, target, watch, System.nanoTime());
     }
 
     /** Whether the read level is met without asking another node. */
-    private static boolean isFresh(Session session, Route.Run run) {
+    private static boolean isFresh(Session session, Plan.Run run) {
         if (run.freshness() != Freshness.OWN_NODE) {
-            return run.freshness() == Freshness.ANY;
+            return true;
         }
         ClientSettings settings = run.settings();
         long needed = Math.max(settings.notBefore(), session.state().writtenIndex());
@@ -83,7 +77,7 @@ record ThinRequest(
     }
 
     void send() {
-        ReadLevel level = run.settings().readLevel();
+        ReadLevel level = plan.settings().readLevel();
         if (request.isRead()) {
             boolean isHere = !(target.server() instanceof Server.OfTerm primary) || primary.isHere();
             session.shared()
@@ -91,12 +85,7 @@ record ThinRequest(
                     .get()
                     .readRouted(level, isHere ? ReadPlace.HERE : ReadPlace.LEADER, Duration.ZERO);
         }
-        Control.Start start = run.site() == Site.LEADER
-                ? Control.Start.plain(
-                        level != ReadLevel.LOCAL || watch != null,
-                        run.settings().timeout(),
-                        logged())
-                : null;
+        Control.Start start = plan.site() == Site.LEADER ? Control.Start.of(plan, logged()) : null;
         if (transaction instanceof Transaction.Block) {
             session.journal().begin(true, true);
             session.journal().sent(request, start);
@@ -125,7 +114,7 @@ record ThinRequest(
         state.executedHarmless(target, request, transaction instanceof Transaction.Block);
         if (transaction instanceof Transaction.Block) {
             session.journal().received(answer.slice(0, answer.length() - READY_BYTES));
-            session.journal().end(run.settings());
+            session.journal().end(plan.settings());
         }
         if (watch != null) {
             watch.close();

@@ -1,6 +1,7 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.session.backend.Target;
+import io.omnisql.node.session.plan.TransactionState;
 
 /** The transaction of a session between two requests. */
 sealed interface Transaction {
@@ -8,6 +9,11 @@ sealed interface Transaction {
 
     /** The status in ReadyForQuery. */
     char status();
+
+    /** The same without the target. */
+    default TransactionState state() {
+        return new TransactionState(status(), this instanceof Block block ? block.target.site() : null);
+    }
 
     /** No block is open. */
     record None() implements Transaction {

@@ -1,7 +1,7 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.session.routing.Message;
-import io.omnisql.node.session.routing.Prepared;
+import io.omnisql.node.session.request.Message;
+import io.omnisql.node.session.request.Prepared;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.omnisql.node.Fuzzer;
 import io.omnisql.node.session.memory.MemoryBudget;
-import io.omnisql.node.session.routing.PreparedStatements;
-import io.omnisql.node.session.routing.Request;
-import io.omnisql.node.session.routing.RequestMemory;
-import io.omnisql.node.session.routing.RequestReader;
+import io.omnisql.node.session.request.PreparedStatements;
+import io.omnisql.node.session.request.Request;
+import io.omnisql.node.session.request.RequestMemory;
+import io.omnisql.node.session.request.RequestReader;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.login.ScramExchange;

@@ -16,6 +16,7 @@ import io.omnisql.node.session.ClientMessage.Parse;
 import io.omnisql.node.session.ClientMessage.Query;
 import io.omnisql.node.session.ClientMessage.Target;
 import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.plan.Guards;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.testkit.SharedCluster;
@@ -278,12 +279,7 @@ class ProtocolIT {
     @Test
     void clientCannotSendTheMessagesOfNodes() {
         client.send(new Control.Start(
-                        false,
-                        false,
-                        false,
-                        false,
-                        false,
-                        false,
+                        Guards.plain(false),
                         Duration.ofSeconds(1),
                         new Control.Watch(Control.Watch.Kind.WRITE, "0".repeat(32)))
                 .encode());

@@ -2,6 +2,7 @@ package io.omnisql.postgres.sql;
 
 import io.omnisql.postgres.sql.Pin.Reason;
 import io.omnisql.postgres.sql.Statement.Trait;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -69,6 +70,16 @@ public record Footprint(
     public static Set<String> union(Set<String> localSettings, Set<String> others) {
         Set<String> both = localSettings.containsAll(others) ? localSettings : Statement.union(localSettings, others);
         return both.size() <= SETTINGS_MAX && !both.contains(ANY_SETTING) ? both : Set.of(ANY_SETTING);
+    }
+
+    /** Whether it has the trait. */
+    public boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    /** Whether it has one of these traits. */
+    public boolean hasAny(Set<Trait> wanted) {
+        return !Collections.disjoint(traits, wanted);
     }
 
     /** Whether a query with this footprint may write through code that it does not call by name, or that is unread. */

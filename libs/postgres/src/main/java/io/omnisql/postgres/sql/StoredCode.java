@@ -94,6 +94,16 @@ public final class StoredCode {
         return (long) WORD_BYTES * byWord.size();
     }
 
+    /** What these statements may do, by their own text beyond their traits and through stored code. */
+    public Footprint behind(List<Statement> statements) {
+        Footprint all = Footprint.NONE;
+        for (Statement statement : statements) {
+            all = all.with(statement.names().footprint().unbound())
+                    .with(behind(statement.names().words()));
+        }
+        return all;
+    }
+
     /** What statements with these words may do through stored code. */
     public Footprint behind(Words words) {
         Footprint all = words.codes().length == 0 ? Footprint.NONE : behind(Words.code(""));

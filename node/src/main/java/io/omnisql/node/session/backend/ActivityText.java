@@ -1,7 +1,7 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.replication.Replication;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.sql.Statement;
 import io.vertx.core.Context;

@@ -2,11 +2,11 @@ package io.omnisql.node.session.backend;
 
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.memory.MemoryBudget.Account;
-import io.omnisql.node.session.routing.Message;
-import io.omnisql.node.session.routing.PlainRequest;
-import io.omnisql.node.session.routing.Prepared;
-import io.omnisql.node.session.routing.PreparedStatements;
-import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.request.Message;
+import io.omnisql.node.session.request.PlainRequest;
+import io.omnisql.node.session.request.Prepared;
+import io.omnisql.node.session.request.PreparedStatements;
+import io.omnisql.node.session.request.Request;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;

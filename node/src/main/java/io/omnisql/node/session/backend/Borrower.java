@@ -1,10 +1,10 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.pool.Ticket;
 import io.omnisql.node.session.pool.Tie;
 import io.omnisql.node.session.pool.Urgency;
-import io.omnisql.node.session.routing.Site;
 import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;

@@ -3,7 +3,7 @@ package io.omnisql.node.session.backend;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.memory.MemoryBudget;
 import io.omnisql.node.session.memory.MemoryBudget.Account;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.sql.StoredCode;
 import io.vertx.core.Future;

@@ -2,8 +2,8 @@ package io.omnisql.node.session.backend;
 
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.routing.Message;
-import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.request.Message;
+import io.omnisql.node.session.request.Request;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;

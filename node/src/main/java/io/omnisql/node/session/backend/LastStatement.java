@@ -1,11 +1,11 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.session.pool.Urgency;
-import io.omnisql.node.session.routing.Message;
-import io.omnisql.node.session.routing.PlainRequest;
-import io.omnisql.node.session.routing.Prepared;
-import io.omnisql.node.session.routing.PreparedStatements;
-import io.omnisql.node.session.routing.RequestReader;
+import io.omnisql.node.session.request.Message;
+import io.omnisql.node.session.request.PlainRequest;
+import io.omnisql.node.session.request.Prepared;
+import io.omnisql.node.session.request.PreparedStatements;
+import io.omnisql.node.session.request.RequestReader;
 import io.omnisql.postgres.log.Secrets;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;

@@ -4,7 +4,7 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.pool.Tie;
 import io.omnisql.node.session.pool.Urgency;
-import io.omnisql.node.session.routing.Prepared;
+import io.omnisql.node.session.request.Prepared;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Map;

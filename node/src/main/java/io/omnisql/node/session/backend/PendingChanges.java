@@ -65,6 +65,13 @@ final class PendingChanges {
         return traits.contains(trait) || (trait == Trait.SETTINGS && hasReport);
     }
 
+    /** What the statements have done, without the names of settings. */
+    Footprint footprint() {
+        return traits.isEmpty() && pin == null
+                ? Footprint.NONE
+                : new Footprint(EnumSet.copyOf(traits), Set.of(), Set.of(), pin);
+    }
+
     /** PostgreSQL has reported a changed setting, which may be local. */
     void addReport() {
         hasReport = true;

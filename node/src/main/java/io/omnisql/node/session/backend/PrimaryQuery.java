@@ -1,7 +1,7 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.base.concurrent.Blocking;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Site;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.StartupPacket;

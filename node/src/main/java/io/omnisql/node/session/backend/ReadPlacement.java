@@ -4,10 +4,10 @@ import io.omnisql.node.gateway.ReadServer;
 import io.omnisql.node.gateway.ReadServers;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.node.session.plan.ClusterView;
+import io.omnisql.node.session.plan.Plan;
+import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.pool.Tie;
-import io.omnisql.node.session.routing.RequestRouter.ClusterView;
-import io.omnisql.node.session.routing.Route;
-import io.omnisql.node.session.routing.Site;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
 import java.util.Objects;
@@ -37,14 +37,14 @@ public final class ReadPlacement {
         return members != null;
     }
 
-    /** The cluster for the router, without the sites that a request cannot use. */
+    /** The cluster for the planner, without the sites that a request cannot use. */
     public ClusterView view(Set<Site> excluded) {
         ClusterView ofNode = servers.view(excluded);
         if (chosen == null || members == null || !members.takesReads(chosen)) {
             return ofNode;
         }
         Site own = chosen.standby() == null ? Site.LEADER : Site.STANDBY;
-        return excluded.contains(own) ? ofNode : new ClusterView(false, ofNode.hasLeader(), own);
+        return excluded.contains(own) ? ofNode : new ClusterView(ofNode.role(), ofNode.hasLeader(), own);
     }
 
     @Nullable
@@ -54,9 +54,9 @@ public final class ReadPlacement {
                 : servers.at(site);
     }
 
-    /** Call it outside a transaction block. Returns whether the session has another server now, so that the request needs a new route. */
-    public boolean review(Route route, Targets targets, SessionState state) {
-        if (members == null || !isSpread(route)) {
+    /** Call it outside a transaction block. Returns whether the session has another server now, so that the request needs a new plan. */
+    public boolean review(Plan plan, Targets targets, SessionState state) {
+        if (members == null || !isSpread(plan)) {
             return false;
         }
         Target standby = targets.get(Site.STANDBY);
@@ -70,7 +70,7 @@ public final class ReadPlacement {
         if (chosen == null || !members.takesReads(chosen)) {
             next = members.choose();
         } else {
-            boolean readsThere = route instanceof Route.Run run && run.freshness() == Route.Freshness.OWN_NODE;
+            boolean readsThere = plan instanceof Plan.Run run && run.freshness() == Plan.Freshness.OWN_NODE;
             boolean mayLeave = standby == null || !standby.traces().hasShownProcessId();
             next = readsThere && mayLeave ? members.lessBusyThan(chosen) : null;
         }
@@ -88,11 +88,11 @@ public final class ReadPlacement {
         return true;
     }
 
-    private static boolean isSpread(Route route) {
-        ClientSettings settings = switch (route) {
-            case Route.Run run -> run.settings();
-            case Route.Wait wait -> wait.settings();
-            case Route.Refuse _ -> null;
+    private static boolean isSpread(Plan plan) {
+        ClientSettings settings = switch (plan) {
+            case Plan.Run run -> run.settings();
+            case Plan.Wait wait -> wait.settings();
+            case Plan.Refuse _, Plan.MoveBlocks _ -> null;
         };
         return settings != null && settings.readLevel() != ReadLevel.LEADER;
     }

@@ -2,10 +2,10 @@ package io.omnisql.node.session.backend;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.omnisql.node.session.routing.Message;
-import io.omnisql.node.session.routing.Prepared;
-import io.omnisql.node.session.routing.Request;
-import io.omnisql.node.session.routing.RequestReader;
+import io.omnisql.node.session.request.Message;
+import io.omnisql.node.session.request.Prepared;
+import io.omnisql.node.session.request.Request;
+import io.omnisql.node.session.request.RequestReader;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.sql.Dialect;

@@ -4,7 +4,7 @@ import io.omnisql.node.gateway.ReadServer;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Sockets;
 import io.omnisql.omnipaxos.NodeId;

@@ -7,9 +7,10 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.session.leader.PrimarySessions;
+import io.omnisql.node.session.plan.ClusterView;
+import io.omnisql.node.session.plan.ClusterView.Role;
+import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.pool.Admission;
-import io.omnisql.node.session.routing.RequestRouter.ClusterView;
-import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.node.session.wire.Sockets;
@@ -25,7 +26,9 @@ public record Servers(Replication replication, PrimarySessions primary, Sockets 
         boolean hasTerm = term() != null && !excluded.contains(Site.LEADER);
         boolean hasStandby = replication.standby() != null && !excluded.contains(Site.STANDBY);
         Site own = hasStandby ? Site.STANDBY : hasTerm && replication.primary() != null ? Site.LEADER : null;
-        return new ClusterView(replication.isReadReplica(), hasTerm && !replication.lacksLeader(), own);
+        Role role =
+                replication.isReadReplica() ? Role.READ_REPLICA : readServers() != null ? Role.GATEWAY : Role.MEMBER;
+        return new ClusterView(role, hasTerm && !replication.lacksLeader(), own);
     }
 
     /** Opens a connection to a peer, on the caller's event loop. */

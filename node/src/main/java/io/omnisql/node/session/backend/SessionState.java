@@ -1,21 +1,22 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.session.plan.EffectiveSettings;
+import io.omnisql.node.session.plan.SessionChanges;
+import io.omnisql.node.session.plan.SessionView;
+import io.omnisql.node.session.plan.SessionView.Mode;
+import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.pool.Tie;
-import io.omnisql.node.session.routing.Effects;
-import io.omnisql.node.session.routing.Message;
-import io.omnisql.node.session.routing.PlainRequest;
-import io.omnisql.node.session.routing.Prepared;
-import io.omnisql.node.session.routing.PreparedStatements;
-import io.omnisql.node.session.routing.Request;
-import io.omnisql.node.session.routing.RequestRouter;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.request.Message;
+import io.omnisql.node.session.request.PlainRequest;
+import io.omnisql.node.session.request.Prepared;
+import io.omnisql.node.session.request.PreparedStatements;
+import io.omnisql.node.session.request.Request;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Dialect;
-import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Pin;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Trait;
@@ -24,16 +25,14 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +46,6 @@ public final class SessionState {
     private static final int SETTING_BYTES = 64;
     private static final Duration SURVEY_MAX = Duration.ofSeconds(30);
     private static final String KEY = ClientSettings.PREFIX + ClientSettings.IDEMPOTENCY_KEY;
-    private static final Set<Trait> OF_CURSORS = Set.of(Trait.SEQUENCE, Trait.SLOT);
-    private static final Set<Trait> OF_COMMITS = Set.of(Trait.COMMIT_MODE, Trait.MESSAGE, Trait.FOREIGN_WRITE);
     private static final Set<String> WAITING_COMMIT_MODES = Set.of("on", "remote_write", "remote_apply");
 
     private final PreparedStatements statements;
@@ -60,9 +57,7 @@ public final class SessionState {
     private final RealSettings realSettings = new RealSettings();
     private Map<String, String> initialBasics = Map.of();
     private Map<String, String> basics = Map.of();
-    private boolean isReadOnly;
-    private boolean isSerializable;
-    private boolean isCommitSynchronous;
+    private final Set<Mode> defaultModes = EnumSet.noneOf(Mode.class);
     private Duration idleTimeout = Duration.ZERO;
     /** The settings that differ from those at the start, with the object ids of roles. Never changed in place. */
     private Map<String, String> changed = Map.of();
@@ -129,16 +124,35 @@ public final class SessionState {
         caches.put(Site.STANDBY, allCaches.of(database, member));
     }
 
-    /** The session for the router. */
-    public RequestRouter.SessionView view(@Nullable Site block) {
-        return new RequestRouter.SessionView(
+    /** The session for the planner. */
+    public SessionView view() {
+        Set<Mode> modes = EnumSet.copyOf(defaultModes);
+        boolean isPinned = pin() != null;
+        addIf(isPinned, Mode.PINNED, modes);
+        addIf(keepsBlocksOnPrimary, Mode.BLOCKS_ON_PRIMARY, modes);
+        return new SessionView(
                 inTransaction,
                 initial,
-                block,
-                last == null || last.loss() != null ? null : last.site(),
-                pin() != null ? home : holder,
-                isReadOnly,
-                isSerializable);
+                hasLastBackend() ? Objects.requireNonNull(last).site() : null,
+                isPinned ? home : holder,
+                modes,
+                pending.footprint());
+    }
+
+    private static void addIf(boolean applies, Mode mode, Set<Mode> modes) {
+        if (applies) {
+            modes.add(mode);
+        }
+    }
+
+    /** The settings {@code omnisql.*}, with the SET statements of the open transaction. */
+    public ClientSettings settings() {
+        return inTransaction;
+    }
+
+    /** Whether transactions are READ ONLY by default. */
+    public boolean isReadOnly() {
+        return defaultModes.contains(Mode.READ_ONLY);
     }
 
     /** About the memory of the settings and prepared statements. */
@@ -172,78 +186,19 @@ public final class SessionState {
      */
     public Future<?> readCodeAhead(Target idle, List<Statement> planned, Duration limit) {
         CodeCache cache = cache(Site.LEADER);
-        boolean wouldPin = pin == null && isPinning() && reachesUnknownCode(planned);
+        boolean wouldPin =
+                pin == null && isPinning() && cache.latest().behind(planned).pin() != null;
         return pending.hasDeferred() ? cache.read(idle) : cache.readAhead(idle, !wouldPin, limit);
-    }
-
-    /**
-     * What the statements will do at the primary, according to its code as it was last read. What affects their commit counts from
-     * now on. The query of a cursor runs at FETCH, or WITH HOLD at COMMIT, so those may do what the earlier statements of their transaction name.
-     */
-    public Set<Trait> planAtPrimary(List<Statement> planned) {
-        Set<Trait> reached = footprint(Site.LEADER, planned).traits();
-        for (Trait trait : reached) {
-            if (OF_COMMITS.contains(trait) || OF_CURSORS.contains(trait)) {
-                pending.add(trait);
-            }
-        }
-        if (planned.stream().noneMatch(this::mayRunCursor)) {
-            return reached;
-        }
-        return Stream.concat(reached.stream(), OF_CURSORS.stream().filter(pending::has))
-                .collect(Collectors.toSet());
-    }
-
-    /** Whether the statements reach code with unknown effects at the primary, or fetch from or commit a transaction that has. */
-    public boolean reachesUnknownCode(List<Statement> planned) {
-        return footprint(Site.LEADER, planned).pin() != null
-                || (pending.pin() != null
-                        && planned.stream()
-                                .anyMatch(statement ->
-                                        statement.kind() == Statement.Kind.COMMIT || mayRunCursor(statement)));
-    }
-
-    private boolean mayRunCursor(Statement statement) {
-        return statement.kind() == Statement.Kind.CURSOR
-                || (statement.kind() == Statement.Kind.COMMIT && pending.has(Trait.RESOURCES));
     }
 
     /** The client gets the stored result of these statements. If they name a lasting change of the session, it must end afterwards. */
     public void skipped(List<Statement> statements) {
-        isStateLost |= statements.stream().anyMatch(this::changesSession);
+        isStateLost |= SessionChanges.areNamed(statements, view());
     }
 
-    /** Whether the statements, or the stored code that they reach, may change the session for its later transactions. */
-    public boolean mayChangeSession(List<Statement> planned) {
-        return planned.stream()
-                        .filter(statement -> statement.kind() != Statement.Kind.PREPARE) // Its EXECUTE would fail.
-                        .anyMatch(statement ->
-                                changesSession(statement) || statement.name().equals(KEY))
-                || !Collections.disjoint(footprintAtPrimary(planned).traits(), Effects.SESSION_CHANGES);
-    }
-
-    /** Each DO has the trait SETTINGS, so only its body counts. */
-    private boolean changesSession(Statement statement) {
-        Set<Trait> traits =
-                statement.has(Trait.OPAQUE) ? statement.names().footprint().traits() : statement.traits();
-        if (traits.contains(Trait.RELEASES) && pin() != null) {
-            return true;
-        }
-        return switch (statement.kind()) {
-            case PREPARE -> true;
-            case SESSION -> !statement.name().isEmpty();
-            default -> !statement.name().equals(KEY) && !Collections.disjoint(traits, Effects.SESSION_CHANGES);
-        };
-    }
-
-    /** What the statements would do at the primary, according to the code as it was last read. */
-    public Footprint footprintAtPrimary(List<Statement> planned) {
-        return footprint(Site.LEADER, planned);
-    }
-
-    /** What the statements would do at this node's standby, according to the code as it was last read. */
-    public Footprint footprintAtStandby(List<Statement> planned) {
-        return footprint(Site.STANDBY, planned);
+    /** The stored code of this site's server, as it was last read. */
+    public StoredCode latestCode(Site site) {
+        return cache(site).latest();
     }
 
     /** Whether the node has the code that this target's last request has seen. */
@@ -251,34 +206,13 @@ public final class SessionState {
         return cache(target.site()).current(target) != null;
     }
 
-    /** Whether the statements reach a function of replication slots, according to the primary's code as it was last read. */
-    public boolean reachesSlots(List<Statement> planned) {
-        return footprint(Site.LEADER, planned).traits().contains(Trait.SLOT);
-    }
-
-    /** Whether the statements may consume changes of a slot at this primary. Reads the current code, but only if the database has slots. */
-    public Future<Boolean> mayConsumeChanges(Target idle, List<Statement> planned, Duration limit) {
+    /** Whether the database may have replication slots at this primary. Only then does it read the current code. */
+    public Future<Boolean> readCodeIfSlotsExist(Target idle, Duration limit) {
         return idle.call(Script.readCommitted().add(FIND_SLOT).end(), 1, limit)
                 .map(answer -> answer.rows().isEmpty())
                 .otherwise(false) // The role may lack the privilege.
-                .compose(hasNone -> hasNone
-                        ? Future.succeededFuture(false)
-                        : readCode(idle)
-                                .map(_ -> reachesSlots(planned)
-                                        || (isPinning()
-                                                && footprint(Site.LEADER, planned)
-                                                                .pin()
-                                                        != null)));
-    }
-
-    private Footprint footprint(Site site, List<Statement> planned) {
-        StoredCode code = cache(site).latest();
-        Footprint all = Footprint.NONE;
-        for (Statement statement : planned) {
-            all = all.with(statement.names().footprint().unbound())
-                    .with(code.behind(statement.names().words()));
-        }
-        return all;
+                .compose(hasNone ->
+                        hasNone ? Future.succeededFuture(false) : readCode(idle).map(true));
     }
 
     private CodeCache cache(Site site) {
@@ -355,8 +289,7 @@ public final class SessionState {
         return target.site() == home ? pin() : null;
     }
 
-    /** Keeps the session's later transactions on the primary. */
-    public void pinFor(Pin reason) {
+    private void pinFor(Pin reason) {
         pin = pin == null ? reason : pin;
     }
 
@@ -375,14 +308,16 @@ public final class SessionState {
         return settings.isPinning();
     }
 
-    /** A standby could not finish a READ ONLY block. Unlike a pin, this stands for no state, so the session still survives its server. */
-    public void keepBlocksOnPrimary() {
-        keepsBlocksOnPrimary = true;
-    }
-
-    /** Whether transaction blocks must begin on the primary. That lasts beyond DISCARD ALL, which a pool may send before the retry. */
-    public boolean keepsBlocksOnPrimary() {
-        return keepsBlocksOnPrimary;
+    /**
+     * A standby could not finish a READ ONLY block, so later ones begin on the primary. Without a pin that stands for no state, so the session still
+     * survives its server. It then lasts beyond DISCARD ALL, which a pool may send before the retry.
+     */
+    public void moveBlocks(@Nullable Pin reason) {
+        if (reason == null) {
+            keepsBlocksOnPrimary = true;
+        } else {
+            pinFor(reason);
+        }
     }
 
     /** Whether the session must end, because its client relies on state that its next server may lack. */
@@ -393,19 +328,6 @@ public final class SessionState {
     /** Whether the open transaction may hold a session lock, which a rollback does not release. */
     public boolean mayHaveNewLock() {
         return pending.has(Trait.SESSION_LOCK);
-    }
-
-    /**
-     * Whether the log shows all that the open block's commit does. A cursor WITH HOLD runs its query within the commit, unknown code may
-     * write to other servers, and a pinned session ends with its server anyway.
-     */
-    public boolean isCommitTraceable() {
-        return pin() == null && pending.pin() == null && !pending.has(Trait.RESOURCES);
-    }
-
-    /** Whether the open transaction may have written to a foreign table, whose server commits first. */
-    public boolean mayHaveWrittenElsewhere() {
-        return pending.has(Trait.FOREIGN_WRITE);
     }
 
     /** Whether statements have run whose stored code the node knows only as it was earlier. */
@@ -419,18 +341,6 @@ public final class SessionState {
      */
     public boolean dropLocalReports() {
         return pending.dropReport();
-    }
-
-    /** Whether the open transaction may have sent a notification. */
-    public boolean mayHaveNotified() {
-        return pending.has(Trait.MESSAGE);
-    }
-
-    /** Whether a commit may return before it is decided. */
-    public boolean commitsWithoutWaiting() {
-        return !isCommitSynchronous
-                || pending.has(Trait.COMMIT_MODE)
-                || (pending.has(Trait.RESETS) && changed.containsKey(SessionProbe.COMMIT_MODE));
     }
 
     /** An applied index that covers the session's writes. */
@@ -502,7 +412,7 @@ public final class SessionState {
         target.traces().add(executed);
         pending.add(executed);
         // The code is looked up again after the request. By then this or another session may have replaced it.
-        pending.add(footprint(target.site(), executed));
+        pending.add(latestCode(target.site()).behind(executed));
     }
 
     /** A statement has failed with this SQLSTATE. */
@@ -541,7 +451,7 @@ public final class SessionState {
     public void completed(Statement set) {
         realSettings.completed(set);
         try {
-            inTransaction = RequestRouter.after(set, inTransaction, initial).strongerOf(inTransaction);
+            inTransaction = EffectiveSettings.after(set, inTransaction, initial).strongerOf(inTransaction);
         } catch (SqlFailure invalid) {
             pending.add(Trait.OWN_SETTINGS); // The survey warns the client.
         }
@@ -772,7 +682,6 @@ public final class SessionState {
         }
         List<Statement> executed = journal.executed();
         executing(target, executed);
-        Set<Trait> _ = planAtPrimary(executed);
         executed(target);
         if (!reportedBeforeBlock.isEmpty()) {
             pending.addReport();
@@ -931,9 +840,15 @@ public final class SessionState {
         }
         basics = surveyed;
         pin = isPinning() ? pin : null;
-        isReadOnly = "on".equals(basics.get(SessionProbe.READ_ONLY));
-        isSerializable = "serializable".equals(basics.get(SessionProbe.ISOLATION));
-        isCommitSynchronous = WAITING_COMMIT_MODES.contains(basics.getOrDefault(SessionProbe.COMMIT_MODE, ""));
+        defaultModes.clear();
+        addIf("on".equals(basics.get(SessionProbe.READ_ONLY)), Mode.READ_ONLY, defaultModes);
+        addIf("serializable".equals(basics.get(SessionProbe.ISOLATION)), Mode.SERIALIZABLE, defaultModes);
+        addIf(
+                !WAITING_COMMIT_MODES.contains(basics.getOrDefault(SessionProbe.COMMIT_MODE, "")),
+                Mode.ASYNCHRONOUS_COMMIT,
+                defaultModes);
+        addIf(changed.containsKey(SessionProbe.COMMIT_MODE), Mode.OWN_COMMIT_MODE, defaultModes);
+        addIf(isPinning(), Mode.PINNING, defaultModes);
         idleTimeout = duration(SessionProbe.IDLE_TIMEOUT);
         inTransaction = settings;
         return invalid;

@@ -1,6 +1,6 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Site;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.Superuser;
 import io.vertx.core.Future;

@@ -1,8 +1,8 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.routing.Prepared;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Site;
+import io.omnisql.node.session.request.Prepared;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.SqlError;
@@ -72,9 +72,8 @@ final class StateCopy {
     static Future<Void> reset(
             Target target, Map<String, String> wanted, Map<String, Prepared> next, boolean keepsPlans, Duration limit) {
         // The leader reports its version of the catalog only after a Start.
-        Buffer messages = target.site() == Site.LEADER
-                ? Control.Start.plain(false, limit, null).encode()
-                : Buffer.buffer();
+        Buffer messages =
+                target.site() == Site.LEADER ? Control.Start.plain(false, limit).encode() : Buffer.buffer();
         target.statements().entrySet().removeIf(present -> {
             String name = present.getKey();
             boolean isWanted = !name.isEmpty() && present.getValue().standsFor(next.get(name));

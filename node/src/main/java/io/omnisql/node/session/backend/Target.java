@@ -2,8 +2,8 @@ package io.omnisql.node.session.backend;
 
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.routing.Prepared;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.plan.Site;
+import io.omnisql.node.session.request.Prepared;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
@@ -160,11 +160,6 @@ public final class Target {
     /** The leader's applied index after the last request; 0 for a standby. */
     public long appliedIndex() {
         return appliedIndex;
-    }
-
-    /** Whether a COMMIT can be watched here. Only the leader logs ids. */
-    public boolean marksCommits() {
-        return site() == Site.LEADER;
     }
 
     /** The server's {@link Replication#catalogVersion}, not older than the last request. */

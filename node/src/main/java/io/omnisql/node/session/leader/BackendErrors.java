@@ -8,12 +8,6 @@ import io.omnisql.postgres.protocol.SqlState;
 
 /** The errors for the {@link FailureCauses}. The node that runs the backend sends them in its place. */
 public final class BackendErrors {
-    /** Ends the session, as the crash of a single PostgreSQL does. Unlike 40001, it makes no driver repeat the request. */
-    public static final SqlError SUSPECTED = SqlError.withHint(
-            SqlState.CRASH_SHUTDOWN,
-            "terminating connection: this request may have stopped the server that ran it, so it is not repeated",
-            "Find the cause in the logs before you send it again. A commit that was running may have taken effect.");
-
     private static final SqlError NO_SPACE = SqlError.withHint(
             SqlState.DISK_FULL,
             "canceling statement, because its temporary files would fill the disk",

@@ -1,5 +1,7 @@
 package io.omnisql.node.session.leader;
 
+import io.omnisql.node.session.plan.Guards;
+import io.omnisql.node.session.plan.Plan;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.ProtocolViolation;
@@ -47,70 +49,25 @@ public sealed interface Control {
     record CancelSession(CancelKey key) implements Control {}
 
     /**
-     * Client's node to leader's node, before a client's request or a later part of it.
+     * Client's node to leader's node, before a client's request or a later part of it. Release 0.2.0 ignores {@link Guards#mayBeStale}.
      *
-     * @param needsConfirmation whether the leadership must be confirmed before the request runs
-     * @param needsBarrier whether the answers wait until all earlier WAL is decided
-     * @param needsMajority whether the session ends if the request runs while commits have been impossible for the timeout
-     * @param usesSlots whether the request may create, change or read replication slots; requires {@code needsBarrier}. Its bit is
-     *     inverted
-     * @param showsIds whether rows and messages of the transaction may contain new transaction ids
-     * @param commitsAsynchronously whether other sessions may see its commit before that is decided; requires {@code needsBarrier}
-     * @param mayBeStale whether the answers leave without the leader's lease, although the request {@code needsMajority}. Release
-     *     0.2.0 ignores it
      * @param timeout how long the request may wait for a majority
      * @param watch what the request's transaction logs; null for nothing
      */
-    record Start(
-            boolean needsConfirmation,
-            boolean needsBarrier,
-            boolean needsMajority,
-            boolean usesSlots,
-            boolean showsIds,
-            boolean commitsAsynchronously,
-            boolean mayBeStale,
-            Duration timeout,
-            @Nullable Watch watch)
-            implements Control {
-        /** For a request whose answers need the lease if it needs a majority. */
-        public Start(
-                boolean needsConfirmation,
-                boolean needsBarrier,
-                boolean needsMajority,
-                boolean usesSlots,
-                boolean showsIds,
-                boolean commitsAsynchronously,
-                Duration timeout,
-                @Nullable Watch watch) {
-            this(
-                    needsConfirmation,
-                    needsBarrier,
-                    needsMajority,
-                    usesSlots,
-                    showsIds,
-                    commitsAsynchronously,
-                    false,
-                    timeout,
-                    watch);
+    record Start(Guards guards, Duration timeout, @Nullable Watch watch) implements Control {
+        /** For a request with this plan. */
+        public static Start of(Plan.Run plan, @Nullable Watch watch) {
+            return new Start(plan.guards(), plan.settings().timeout(), watch);
         }
 
-        /** For a request that needs neither a wait before it nor a barrier after it. */
-        public static Start plain(boolean needsMajority, Duration timeout, @Nullable Watch watch) {
-            return new Start(false, false, needsMajority, false, false, false, timeout, watch);
+        /** For statements of the node, which need neither a wait before them nor a barrier after them. */
+        public static Start plain(boolean needsMajority, Duration timeout) {
+            return new Start(Guards.plain(needsMajority), timeout, null);
         }
 
         /** The same for a second run of the request, without the id of the first one. */
         public Start unwatched() {
-            return new Start(
-                    needsConfirmation,
-                    needsBarrier,
-                    needsMajority,
-                    usesSlots,
-                    showsIds,
-                    commitsAsynchronously,
-                    mayBeStale,
-                    timeout,
-                    null);
+            return new Start(guards, timeout, null);
         }
     }
 
@@ -239,24 +196,25 @@ public sealed interface Control {
     }
 
     private static Buffer append(Buffer out, Start start) {
+        Guards guards = start.guards;
         Watch watch = start.watch;
         Watch.Kind kind = watch == null ? null : watch.kind;
         boolean isInBlock = kind == Watch.Kind.WRITE_IN_BLOCK || kind == Watch.Kind.INSERT_IN_BLOCK;
         out.appendByte(bits(
-                        start.needsConfirmation,
-                        start.needsBarrier,
-                        start.needsMajority,
-                        !start.usesSlots,
-                        start.showsIds,
-                        start.commitsAsynchronously,
+                        guards.needsConfirmation(),
+                        guards.needsBarrier(),
+                        guards.needsMajority(),
+                        !guards.usesSlots(),
+                        guards.showsIds(),
+                        guards.commitsAsynchronously(),
                         kind == Watch.Kind.COMMIT || isInBlock,
                         kind == Watch.Kind.NOTIFYING_COMMIT || isInBlock))
                 .appendLong(start.timeout.toMillis())
                 .appendString(watch == null ? "" : watch.id);
         // After the id, release 0.2.0 reads only the last byte.
-        return isInBlock || start.mayBeStale
+        return isInBlock || guards.mayBeStale()
                 ? out.appendByte((byte) 0)
-                        .appendByte(bits(start.mayBeStale))
+                        .appendByte(bits(guards.mayBeStale()))
                         .appendByte(bits(kind == Watch.Kind.INSERT_IN_BLOCK))
                 : out;
     }
@@ -265,16 +223,15 @@ public sealed interface Control {
         int idAt = at + 1 + Long.BYTES;
         String id = Messages.text(in, idAt);
         int furtherBitsAt = idAt + id.length() + 1;
-        return new Start(
+        var guards = new Guards(
                 bit(in, 0),
                 bit(in, 1),
                 bit(in, 2),
                 bit(in, 1) && !bit(in, 3),
                 bit(in, 4),
                 bit(in, 5),
-                furtherBitsAt < in.length() - 1 && (in.getByte(furtherBitsAt) & 1) != 0,
-                Duration.ofMillis(in.getLong(at + 1)),
-                watch(in, id));
+                furtherBitsAt < in.length() - 1 && (in.getByte(furtherBitsAt) & 1) != 0);
+        return new Start(guards, Duration.ofMillis(in.getLong(at + 1)), watch(in, id));
     }
 
     private static @Nullable Watch watch(Buffer start, String id) {

@@ -5,6 +5,8 @@ import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.node.session.memory.MemoryBudget;
+import io.omnisql.node.session.plan.Guards;
+import io.omnisql.node.session.request.Errors;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.login.ReadLevel;
@@ -245,15 +247,16 @@ final class PrimaryLink implements Link {
     }
 
     private void start(Control.Start start) {
+        Guards guards = start.guards();
         if (running == null) {
             running = new Running();
         }
         running.timeout = start.timeout();
-        running.needsBarrier |= start.needsBarrier();
-        running.needsMajority |= start.needsMajority();
-        running.usesSlots |= start.usesSlots();
-        hasUndecidedIds |= start.showsIds();
-        if (start.commitsAsynchronously() && !running.commitsAsynchronously) {
+        running.needsBarrier |= guards.needsBarrier();
+        running.needsMajority |= guards.needsMajority();
+        running.usesSlots |= guards.usesSlots();
+        hasUndecidedIds |= guards.showsIds();
+        if (guards.commitsAsynchronously() && !running.commitsAsynchronously) {
             running.commitsAsynchronously = true;
             tenure.commits().begin();
         }
@@ -263,18 +266,18 @@ final class PrimaryLink implements Link {
         } else if (watch != null) {
             mark.begin(watch);
         }
-        if (start.needsMajority()) {
+        if (guards.needsMajority()) {
             stall.start(start.timeout());
         }
-        if (start.needsMajority() && !start.mayBeStale()) {
+        if (guards.needsMajority() && !guards.mayBeStale()) {
             running.needsLease = true;
             primary.keepLease();
         }
-        if (start.usesSlots()) {
+        if (guards.usesSlots()) {
             Future<Void> prepared = Stages.onLoop(loop, tenure.replication().prepareSlots());
             admitAfter(
-                    start.needsConfirmation() ? prepared.compose(_ -> confirmation(start.timeout())) : prepared, true);
-        } else if (start.needsConfirmation()) {
+                    guards.needsConfirmation() ? prepared.compose(_ -> confirmation(start.timeout())) : prepared, true);
+        } else if (guards.needsConfirmation()) {
             admitAfter(confirmation(start.timeout()), true);
         }
     }
@@ -470,7 +473,7 @@ final class PrimaryLink implements Link {
         Buffer answer = watched == null ? Buffer.buffer(0) : watched.unloggedAnswer();
         end(
                 isSuspected
-                        ? BackendMessage.fatal(BackendErrors.SUSPECTED)
+                        ? BackendMessage.fatal(Errors.SUSPECTED)
                         : new Control.Lost(hadNoEffect, isStalled, answer).encode());
     }
 

@@ -2,6 +2,7 @@ package io.omnisql.node.session.leader;
 
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Standby;
+import io.omnisql.node.session.request.Errors;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.protocol.BackendMessage;
@@ -168,7 +169,7 @@ final class StandbyLink implements Link {
         close();
         if (last != null) {
             if (isSuspected && !isWithinAnswer) {
-                last.received(BackendMessage.fatal(BackendErrors.SUSPECTED));
+                last.received(BackendMessage.fatal(Errors.SUSPECTED));
             }
             last.closed();
         }

@@ -4,6 +4,7 @@ import io.omnisql.node.postgres.guard.LocalSlots;
 import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.leader.PrimarySessions;
+import io.omnisql.node.session.plan.Guards;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
@@ -84,7 +85,7 @@ final class BarrierSession implements Link.Listener {
         }
         ready = Promise.promise();
         readiesDue = 1;
-        link.write(new Control.Start(false, true, true, usesSlots, false, false, timeout, null)
+        link.write(new Control.Start(new Guards(false, true, true, usesSlots, false, false, false), timeout, null)
                 .encode()
                 .appendBuffer(FrontendMessage.SYNC));
         return ready.future();
