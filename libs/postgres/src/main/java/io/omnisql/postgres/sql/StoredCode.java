@@ -157,7 +157,7 @@ public final class StoredCode {
             case SETTING -> Footprint.of(Trait.SETTINGS);
             case PROCESS_ID -> Footprint.of(Trait.PROCESS_ID);
             case LAST_VALUE -> Footprint.of(Trait.LAST_VALUE);
-            // These depend on their context; see RowlessEffects and Source.
+            // These depend on their context; see QueryEffects and Source.
             case NEXT_VALUE, SET_VALUE, NOTIFY, TRANSACTION_ID -> Footprint.NONE;
             // A transaction keeps its backend, and so does a session that listens or has set a seed.
             case LARGE_OBJECT, TRANSACTION_TIME, SNAPSHOT_EXPORT, CHANNELS, RANDOM -> Footprint.NONE;
