@@ -373,6 +373,7 @@ final class Execution {
         Future<ReadGrant> grant = part.mentioned().isEmpty() ? Preparation.GRANTED : preparation.freshness(plan, part);
         await(new Running(running, grant), grant, granted -> {
             if (granted.result() instanceof ReadGrant.Local) {
+                machine.sentPart(part, plan);
                 running.announce(part, plan.effects().endsInBlock());
                 write(
                         running,
@@ -695,7 +696,7 @@ final class Execution {
      */
     boolean mustFinish() {
         return switch (phase) {
-            case Running _ -> watch != null || (machine.effects().mayWrite() && !output.hasDelivered());
+            case Running _ -> machine.effects().mayWrite() && !output.hasDelivered();
             case Calling calling when calling.keyed != null -> true;
             case Preparing _, Calling _, Defining _, Replaying _ ->
                 machine.effects().endsTransaction();

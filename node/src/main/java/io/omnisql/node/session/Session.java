@@ -442,6 +442,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
     private void leaveThinPath() {
         if (current instanceof Passing(ThinRequest thin)) {
             current = new Ready(thin.transaction());
+            requestMemory.setIdle(false); // It is under way, so it cannot wait.
             var execution = new Execution(
                     this, Objects.requireNonNull(reader.next(state.dialect())), thin.transaction(), thin.sentNanos());
             current = new Busy(execution, false);

@@ -2,7 +2,7 @@ package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.backend.BackendPools;
-import io.omnisql.node.session.backend.CodeCache;
+import io.omnisql.node.session.backend.CodeCaches;
 import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.backend.SessionsView;
 import io.omnisql.node.session.memory.MemoryBudget;
@@ -17,7 +17,7 @@ record Shared(
         ClientSettings defaults,
         SessionRegistry registry,
         @Nullable BackendPools pools,
-        CodeCache.All code,
+        CodeCaches code,
         SessionsView sessionsView,
         MemoryBudget memory,
         AtomicReference<RequestListener> listener) {
@@ -32,7 +32,7 @@ record Shared(
                 defaults,
                 registry,
                 pools,
-                new CodeCache.All(memory),
+                new CodeCaches(memory),
                 new SessionsView(),
                 memory,
                 new AtomicReference<>(new RequestListener() {}));

@@ -1,6 +1,5 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.session.leader.Control.Watch;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.session.RequestListener.ReadPlace;
 import io.omnisql.node.session.RequestListener.WriteOutcome;

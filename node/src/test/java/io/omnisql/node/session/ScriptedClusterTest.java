@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What sessions do in each state of the cluster. */
@@ -277,7 +279,7 @@ class ScriptedClusterTest {
         }
 
         @ParameterizedTest
-        @ValueSource(strings = {"INSERT INTO gated VALUES (1)", "TABLE writing"})
+        @ValueSource(strings = {"INSERT INTO gated VALUES (1)", "TABLE writing; CLOSE ALL"})
         void commitWithoutAMajorityEndsWithAnUnknownOutcome(String sql) throws Exception {
             WireClient client = open(FOLLOWER, "omnisql.timeout=100ms");
             cluster.barrier = new CompletableFuture<>();
@@ -581,17 +583,7 @@ class ScriptedClusterTest {
                 strings = {
                     "BEGIN; INSERT INTO gated VALUES (1); COMMIT",
                     "DO 'BEGIN INSERT INTO gated VALUES (1); END'",
-                    "SELECT slow_write()",
-                    "TABLE writing",
-                    "TABLE trying",
-                    "SELECT stable_try()",
-                    "SELECT nextval('s') FROM writing",
-                    "SELECT stable_write()",
-                    "SELECT nextval('s'), stable_write()",
                     "SET TRANSACTION READ WRITE; SELECT stable_write()",
-                    "SET LOCAL transaction_read_only = off; SELECT stable_write()",
-                    "SELECT nextval('s'), write_all(1)",
-                    "SELECT nextval('s'), replace()",
                     "SELECT pg_logical_emit_message(true, 'outbox', ''), pg_advisory_xact_lock_shared(1)",
                     "TABLE announcing",
                     "SELECT nextval('s'), lo_create(0), pg_advisory_xact_lock_shared(1)"
@@ -606,6 +598,39 @@ class ScriptedClusterTest {
             assertThat(client.value("SELECT (SELECT count(*) FROM t) + count(*) FROM gated"))
                     .isEqualTo("0");
             client.run("INSERT INTO t VALUES (1)");
+        }
+
+        static Stream<String> writingQueries() {
+            return Stream.of(
+                    "SELECT slow_write()",
+                    "TABLE writing",
+                    "TABLE trying",
+                    "SELECT stable_try()",
+                    "SELECT nextval('s') FROM writing",
+                    "SELECT stable_write()",
+                    "SELECT nextval('s'), stable_write()",
+                    "SET LOCAL transaction_read_only = off; SELECT stable_write()",
+                    "SELECT nextval('s'), write_all(1)",
+                    "SELECT nextval('s'), replace()");
+        }
+
+        @ParameterizedTest
+        @MethodSource("writingQueries")
+        void queryWhoseWriteWasRolledBackRunsAgain(String sql) throws Exception {
+            WireClient client = open(FOLLOWER);
+            startBlocked(client, sql);
+
+            failOver();
+
+            assertThat(client.answer()).endsWith("C[SELECT 1] Z[I]").doesNotContain("E[");
+            assertThat(direct("TABLE t")).isEqualTo("1");
+        }
+
+        /** A request with CLOSE is not watched. */
+        @ParameterizedTest
+        @MethodSource("writingQueries")
+        void unwatchedQueryThatMayHaveWrittenIsNotRepeated(String sql) throws Exception {
+            requestThatMayHaveCommittedIsNotRepeated(sql + "; CLOSE ALL");
         }
 
         @Test

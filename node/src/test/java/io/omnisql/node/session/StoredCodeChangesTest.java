@@ -80,6 +80,19 @@ class StoredCodeChangesTest {
     }
 
     @Test
+    void renamedTemporaryTableKeepsItsDefault() throws Exception {
+        change("CREATE SCHEMA s; " + expanded("CREATE FUNCTION f() RETURNS int DYNAMIC")
+                + "; CREATE TEMPORARY TABLE t (id int DEFAULT f())");
+        assertThat(pins("SELECT 1")).isFalse();
+
+        change("ALTER TABLE t RENAME TO other; CREATE TABLE s.other (id int)");
+
+        assertThat(pins("INSERT INTO other VALUES (1)"))
+                .as("a name stands for the relations of all schemas")
+                .isTrue();
+    }
+
+    @Test
     void codeThatExceedsOneAnswerIsReadInBatches() throws Exception {
         change("""
                 CREATE SCHEMA s;

@@ -119,6 +119,11 @@ public final class Frames {
         return source.length() - end;
     }
 
+    /** The memory that it keeps, also for earlier frames. */
+    public int heapBytes() {
+        return source.length();
+    }
+
     /** The bytes after the current frame, which stay unread. */
     public Buffer peekUnread() {
         return end == 0 && !ownsSource ? source : source.slice(end, source.length());
@@ -175,11 +180,16 @@ public final class Frames {
         return true;
     }
 
-    /** Lets an idle connection keep no buffer. */
+    /** Lets an idle connection keep no buffer, or at least no large message that it has read. */
     private boolean exhausted() {
         if (unread() == 0) {
             source = EMPTY;
             ownsSource = false;
+            start = 0;
+            end = 0;
+        } else if (end > WHOLE_BYTES_MAX) {
+            source = Buffer.buffer(source.getBytes(end, source.length()));
+            ownsSource = true;
             start = 0;
             end = 0;
         }

@@ -46,14 +46,15 @@ public final class RequestBodies {
         /** Reads the whole body, whose length the client may have announced. Blocks. */
         public byte[] read(Chunks from, @Nullable Long length) throws RequestRefused {
             long deadline = System.nanoTime() + readMax.toNanos();
-            byte[] bytes = grown(new byte[0], length == null ? 0 : length);
+            int expected = checked(length == null ? bodyBytesMax : length);
+            byte[] bytes = new byte[0];
             int size = 0;
             try {
                 for (Buffer chunk = from.next(); chunk != null; chunk = from.next()) {
                     if (System.nanoTime() - deadline > 0) {
                         throw new RequestRefused(SqlState.CONNECTION_FAILURE, "the body did not arrive in time");
                     }
-                    bytes = grown(bytes, (long) size + chunk.length());
+                    bytes = grown(bytes, checked((long) size + chunk.length()), expected);
                     chunk.getBytes(bytes, size);
                     size += chunk.length();
                 }
@@ -63,15 +64,20 @@ public final class RequestBodies {
             }
         }
 
-        private byte[] grown(byte[] bytes, long size) throws RequestRefused {
-            if (size <= bytes.length) {
-                return bytes;
-            }
+        private int checked(long size) throws RequestRefused {
             if (size > bodyBytesMax) {
                 throw new RequestRefused(
                         SqlState.PROGRAM_LIMIT_EXCEEDED, "the body has more than " + bodyBytesMax + " bytes");
             }
-            int capacity = Math.clamp(2L * bytes.length, (int) size, bodyBytesMax);
+            return (int) size;
+        }
+
+        /** Only what has arrived counts, so an announced length holds no memory. */
+        private byte[] grown(byte[] bytes, int size, int expected) throws RequestRefused {
+            if (size <= bytes.length) {
+                return bytes;
+            }
+            int capacity = Math.clamp(2L * bytes.length, size, Math.max(size, expected));
             reserve((long) COPIES * (capacity - bytes.length));
             return Arrays.copyOf(bytes, capacity);
         }

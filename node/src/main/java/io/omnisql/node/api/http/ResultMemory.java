@@ -40,7 +40,10 @@ public final class ResultMemory {
         /** Reserves more bytes, or returns false. */
         public synchronized boolean reserve(int more) {
             isAboveLimit = bytes + more > claimBytesMax;
-            if (isAboveLimit || !account.tryReserve(Math.ceilDiv(bytes + more, STEP_BYTES) * STEP_BYTES)) {
+            long total = Math.ceilDiv(bytes + more, STEP_BYTES) * STEP_BYTES;
+            if (isAboveLimit
+                    || (total > account.reserved()
+                            && !(account.makeRoomFor(total - account.reserved()) && account.tryReserve(total)))) {
                 return false;
             }
             bytes += more;

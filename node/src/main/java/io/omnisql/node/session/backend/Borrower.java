@@ -24,6 +24,9 @@ public final class Borrower {
     private static final Site[] SITES = Site.values();
     private static final int MARKS_MAX = 256;
 
+    /** A backend that waits for the next client keeps the statements and settings of the last one in memory, for which no account pays. */
+    private static final int ABANDONED_BYTES_MAX = 32 << 10;
+
     /** A client that calls currval or lastval does so within this time after its write. */
     private static final Duration SEQUENCE_READ_MAX = Duration.ofSeconds(1);
 
@@ -220,7 +223,12 @@ public final class Borrower {
         stopWaiting();
         for (Site site : SITES) {
             Lease lease = leases.get(site);
-            if (isIdle && lease != null && lease.target().loss() == null && login != null && login.isFrequent()) {
+            if (isIdle
+                    && state.heapBytes() <= ABANDONED_BYTES_MAX
+                    && lease != null
+                    && lease.target().loss() == null
+                    && login != null
+                    && login.isFrequent()) {
                 updateKind(lease);
                 if (lease.kind() != null && !lease.isLent() && state.tieTo(lease.target()) == Tie.NONE) {
                     lease.offer(Tie.ABANDONED);

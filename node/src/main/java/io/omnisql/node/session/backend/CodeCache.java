@@ -1,15 +1,10 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.replication.Replication;
-import io.omnisql.node.session.memory.MemoryBudget;
-import io.omnisql.node.session.memory.MemoryBudget.Account;
-import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.sql.StoredCode;
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,64 +23,41 @@ public final class CodeCache {
     private static final Duration AHEAD_PAUSE = Duration.ofSeconds(1);
 
     private final String database;
-    private final MemoryBudget budget;
+    private final CodeCaches all;
     private final AtomicReference<@Nullable CodeReader> reader = new AtomicReference<>();
     private final AtomicReference<Entry> entry = new AtomicReference<>(Entry.invalid(CodeSnapshot.EMPTY));
     private volatile @Nullable Attempt lastAttempt;
+    private volatile boolean isUsed;
 
     /** The last read at this version of the node's own server, and whether any read at that version has found other code. */
     private record Attempt(long nodeVersion, long endNanos, boolean foundChange) {}
 
-    /** The result of a read that has begun at this time, when the server had at least this version. The account has its memory. */
-    private record Entry(
-            @Nullable Server server,
-            long version,
-            long startNanos,
-            CodeSnapshot snapshot,
-            @Nullable Account account) {
+    /** The result of a read that has begun at this time, when the server had at least this version. */
+    private record Entry(@Nullable Server server, long version, long startNanos, CodeSnapshot snapshot) {
         static Entry invalid(CodeSnapshot snapshot) {
-            return new Entry(null, Replication.CATALOG_CHANGING, 0, snapshot, null);
+            return new Entry(null, Replication.CATALOG_CHANGING, 0, snapshot);
         }
 
         Entry validAt(long later) {
-            return new Entry(server, Math.max(version, later), startNanos, snapshot, account);
+            return new Entry(server, Math.max(version, later), startNanos, snapshot);
         }
     }
 
-    /** The caches of a node. */
-    public static final class All {
-        private static final int CACHES_MAX = 2_000;
-
-        private final Map<String, CodeCache> caches = new ConcurrentHashMap<>();
-        private final MemoryBudget budget;
-
-        /** The code counts in this budget, which may evict it. */
-        public All(MemoryBudget budget) {
-            this.budget = budget;
-        }
-
-        /** @param place a {@link Site}, or at a gateway the member that runs the standby */
-        CodeCache of(String database, Object place) {
-            if (caches.size() >= CACHES_MAX) {
-                caches.clear();
-            }
-            return caches.computeIfAbsent(place + " " + database, key -> new CodeCache(database, budget));
-        }
-    }
-
-    private CodeCache(String database, MemoryBudget budget) {
+    CodeCache(String database, CodeCaches all) {
         this.database = database;
-        this.budget = budget;
+        this.all = all;
     }
 
     /** The code as it was last read. */
     StoredCode latest() {
+        noteUse();
         return entry.get().snapshot.code();
     }
 
     /** The code that the target's last request has seen; null if it must be {@link #read}. */
     @Nullable
     StoredCode current(Target target) {
+        noteUse();
         Entry known = entry.get();
         long version = target.catalogVersion();
         boolean isValid = version != Replication.CATALOG_CHANGING
@@ -156,7 +128,7 @@ public final class CodeCache {
                 return Stages.within(idle.loop(), SILENCE_MAX, Stages.onLoop(idle.loop(), other.ended()), true)
                         .compose(_ -> meet());
             }
-            var own = new CodeReader(idle, database, budget, limit);
+            var own = new CodeReader(idle, database, all.budget(), limit);
             return reader.compareAndSet(other, own) ? run(own, idle) : meet();
         }
     }
@@ -183,23 +155,33 @@ public final class CodeCache {
                 .map(CodeSnapshot::code);
     }
 
-    private synchronized void publish(Server server, long version, long startNanos, CodeSnapshot snapshot) {
-        Entry known = entry.get();
-        boolean isOfSameServer = server.equals(known.server);
-        if (known.server != null && known.startNanos - startNanos > 0) {
-            return; // Another session has taken the read over.
-        }
-        Account account = budget.open(() -> evict(startNanos));
-        entry.set(new Entry(
-                server, isOfSameServer ? Math.max(version, known.version) : version, startNanos, snapshot, account));
-        if (known.account != null) {
-            known.account.close();
-        }
-        account.report(snapshot.heapBytes());
+    private void publish(Server server, long version, long startNanos, CodeSnapshot snapshot) {
+        entry.updateAndGet(known -> known.server != null && known.startNanos - startNanos > 0
+                ? known // Another session has taken the read over.
+                : new Entry(
+                        server,
+                        server.equals(known.server) ? Math.max(version, known.version) : version,
+                        startNanos,
+                        snapshot));
+        all.count(this, entry.get().snapshot.heapBytes());
     }
 
-    private void evict(long startNanos) {
-        entry.updateAndGet(known -> known.startNanos == startNanos ? Entry.invalid(CodeSnapshot.unread("")) : known);
+    private void noteUse() {
+        if (!isUsed) {
+            isUsed = true;
+        }
+    }
+
+    /** Whether a session has asked for the code since the last call. */
+    boolean takeUse() {
+        boolean wasUsed = isUsed;
+        isUsed = false;
+        return wasUsed;
+    }
+
+    /** Frees the code. Until the next read it counts as unknown. */
+    void evict() {
+        entry.set(Entry.invalid(CodeSnapshot.unread("")));
         lastAttempt = null;
     }
 

@@ -32,8 +32,8 @@ final class CodeReader {
     private static final int BATCH_OBJECTS_MAX = 2_000;
     private static final Duration FETCH_MAX = Duration.ofSeconds(30);
 
-    /** The code of one database may take this fraction of the budget. */
-    private static final int BUDGET_SHARE = 3;
+    /** A read fetches this fraction of the budget without a reservation, so that a full node still knows usual amounts of code. */
+    private static final int UNRESERVED_SHARE = 32;
 
     /** The id of the code that belongs to no object. */
     private static final int COMMON = 0;
@@ -154,11 +154,14 @@ final class CodeReader {
         }
 
         private Future<CodeSnapshot> fetch(int[] ids, int from, int batchSize) {
-            if (batchSize == 0 || objectBytes > budget.bytesMax() / BUDGET_SHARE) {
+            if (batchSize == 0 || objectBytes > CodeCaches.bytesMax(budget)) {
                 return Future.succeededFuture(CodeSnapshot.unread(digest));
             }
-            if (!memory.makeRoomFor(Math.max(0, fetchedBytes - memory.reserved()))
-                    || !memory.tryReserve(fetchedBytes)) {
+            long unreserved = Math.min(fetchedBytes, budget.bytesMax() / UNRESERVED_SHARE);
+            long reserved = fetchedBytes - unreserved;
+            memory.report(unreserved);
+            if (reserved > memory.reserved()
+                    && !(memory.makeRoomFor(reserved - memory.reserved()) && memory.tryReserve(reserved))) {
                 return Future.failedFuture(new SqlFailure(NO_MEMORY));
             }
             if (from == ids.length) {

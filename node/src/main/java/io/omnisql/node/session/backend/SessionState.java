@@ -50,7 +50,7 @@ public final class SessionState {
 
     private final PreparedStatements statements;
     private final ClientSettings defaults;
-    private final CodeCache.All allCaches;
+    private final CodeCaches allCaches;
     private final Map<Site, CodeCache> caches = new EnumMap<>(Site.class);
     private final PendingChanges pending = new PendingChanges();
     private final ParseSettings parseSettings = new ParseSettings();
@@ -85,6 +85,9 @@ public final class SessionState {
     private boolean isSurveyMissing;
     private boolean isStateLost;
     private @Nullable Target last;
+    /** The target that the session has used before the last one, while it still has that. */
+    private @Nullable Target former;
+
     private boolean hasLastAllStatements = true;
     /** Whether the last target has refused a prepared statement. */
     private boolean hasRefusedStatements;
@@ -94,7 +97,7 @@ public final class SessionState {
     private long seenIndex;
 
     /** @param defaults the node's own defaults */
-    public SessionState(PreparedStatements statements, ClientSettings defaults, CodeCache.All allCaches) {
+    public SessionState(PreparedStatements statements, ClientSettings defaults, CodeCaches allCaches) {
         this.statements = statements;
         this.allCaches = allCaches;
         this.defaults = defaults;
@@ -575,6 +578,16 @@ public final class SessionState {
 
     /** The client has got all answers so far. */
     public void confirm() {
+        Target unused = former;
+        if (unused != null) { // It would keep definitions in memory that no longer count.
+            statements
+                    .unconfirmed()
+                    .forEach(name -> unused.statements()
+                            .computeIfPresent(
+                                    name,
+                                    (_, known) ->
+                                            known.equals(statements.all().get(name)) ? known : Prepared.OBSOLETE));
+        }
         statements.confirm();
         unconfirmedReports.clear();
     }
@@ -615,6 +628,7 @@ public final class SessionState {
     /** The session has given up an idle target, which it may get back after other sessions have used it. */
     void left(Target target) {
         last = isAt(target) ? null : last;
+        former = target.equals(former) ? null : former;
     }
 
     /** What the state of the session would lose with this idle target. */
@@ -661,6 +675,7 @@ public final class SessionState {
         }
         return copied.compose(ignored -> StateCopy.statements(target, statements.all(), limit))
                 .onSuccess(ignored -> {
+                    former = !isAt(target) && hasLastBackend() ? last : target.equals(former) ? null : former;
                     last = target;
                     hasLastAllStatements = true;
                     hasRefusedStatements = !target.statements().equals(statements.all());
@@ -725,13 +740,13 @@ public final class SessionState {
 
     /** Finds out whether earlier statements have left state at the last target. The session may be pinned or lost afterwards. */
     public Future<?> prepareMove(Target next) {
-        Target former = Objects.requireNonNull(last);
-        return readCode(next).compose(code -> surveyDeferred(former, code)).andThen(surveyed -> {
+        Target origin = Objects.requireNonNull(last);
+        return readCode(next).compose(code -> surveyDeferred(origin, code)).andThen(surveyed -> {
             if (surveyed.succeeded() || (next.loss() != null && pending.hasDeferred())) {
                 return;
             }
             isSurveyMissing = true;
-            isStateLost |= former.site() != home || former.loss() != null;
+            isStateLost |= origin.site() != home || origin.loss() != null;
         });
     }
 

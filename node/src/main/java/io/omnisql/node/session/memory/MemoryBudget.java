@@ -31,6 +31,9 @@ public final class MemoryBudget {
     /** An account that insists displaces one of this many times its size. */
     private static final int DISPLACING_FACTOR = 8;
 
+    /** No account below this fraction of the budget is displaced, because that would help little. */
+    private static final int DISPLACED_SHARE = 128;
+
     /** An account up to this size may use half of the headroom. */
     private static final int SMALL_BYTES = 32 << 10;
 
@@ -136,18 +139,22 @@ public final class MemoryBudget {
             return fits(bytes() + more, used + more);
         }
 
-        /** Like {@link #hasRoomFor}, but evicts much larger accounts for it. */
+        /** Like {@link #hasRoomFor}, but evicts much larger accounts for it. If it waits for a reservation that now fits, it gets that out of turn. */
         public boolean makeRoomFor(long more) {
-            if (hasRoomFor(more)) {
+            if (awaited == 0 && hasRoomFor(more)) {
                 return true;
             }
             synchronized (MemoryBudget.this) {
                 while (!hasRoomFor(more)
                         && !evictable.isEmpty()
-                        && evictable.getLast().bytes() >= DISPLACING_FACTOR * (bytes() + more)) {
+                        && evictable.getLast().bytes()
+                                >= Math.max(DISPLACING_FACTOR * (bytes() + more), bytesMax / DISPLACED_SHARE)) {
                     evictable.getLast().evict();
                 }
                 boolean hasRoom = hasRoomFor(more);
+                if (awaited > 0 && hasRoomFor(awaited) && waiting.remove(this)) {
+                    grant();
+                }
                 balance();
                 return hasRoom;
             }

@@ -52,7 +52,11 @@ record Draft(Site site, ClientSettings settings, Freshness freshness, Delivery d
         boolean showsUnknownCode =
                 reachesUnknownCode && (effects.mayWrite() || effects.has(Kind.READ) || effects.has(Kind.CURSOR));
         Barrier barrier = barrier(runsCursor ? inTransaction : now, commitsAsynchronously || showsUnknownCode);
-        boolean needsBarrier = barrier.compareTo(delivery.isWatched() ? Barrier.UNLESS_WATCHED : Barrier.NEVER) > 0;
+        // The rows of a query may leave before its commit, or before an error.
+        boolean answersAfterCommit = !effects.has(Kind.READ);
+        boolean needsBarrier =
+                barrier.compareTo(delivery.isWatched() && answersAfterCommit ? Barrier.UNLESS_WATCHED : Barrier.NEVER)
+                        > 0;
         boolean needsConfirmation = freshness == Freshness.CONFIRMED_LEADER;
         boolean mayBeStale = settings.readLevel() == ReadLevel.LOCAL && !now.test(Trait.ADVISORY_LOCK);
         var guards = new Guards(
@@ -61,7 +65,10 @@ record Draft(Site site, ClientSettings settings, Freshness freshness, Delivery d
                 !mayBeStale || effects.mayWrite() || needsBarrier || needsConfirmation,
                 barrier == Barrier.WITH_SLOTS,
                 // The commit of a watched or keyed write has its id, and is decided before the answer leaves.
-                now.test(Trait.TRANSACTION_IDS) && !(delivery.addsWrite() && effects.mayCommit()),
+                now.test(Trait.TRANSACTION_IDS)
+                        && !(effects.mayCommit()
+                                && (delivery == Delivery.KEYED
+                                        || (delivery == Delivery.WATCHED && answersAfterCommit))),
                 commitsAsynchronously,
                 mayBeStale);
         return new Plan.Run(site, settings, freshness, delivery, guards, effects);

@@ -275,6 +275,7 @@ public final class Planner {
     /** Whether it is like an INSERT: its code writes rows, and does nothing that a rollback would leave. */
     private boolean isWritingQuery(Footprint reached) {
         return reached.has(Trait.STORED_WRITE)
+                && !session.has(Mode.READ_ONLY)
                 && Repetition.isUndone(reached)
                 && !Effects.changeSession(reached.traits())
                 && request.executed().stream()

@@ -68,7 +68,11 @@ public final class RequestMachine {
         /** A write with an idempotency key. */
         KEY,
         /** A COMMIT is rolled back here, but code that the node has not read may have written to a foreign table. */
-        UNREAD_CODE
+        UNREAD_CODE;
+
+        boolean mayHaveCommitted() {
+            return this != NONE && this != QUERY;
+        }
     }
 
     private final Request request;
@@ -269,14 +273,16 @@ public final class RequestMachine {
         }
         hasLaterParts = true;
         return switch (Planner.planPart(part, Objects.requireNonNull(run), effects, facts)) {
-            case Plan.Run next -> {
-                effects = next.effects();
-                changesSessionLater |= SessionChanges.matterToLaterStatements(part.executed(), facts);
-                yield new Step.SendPart(part, next);
-            }
+            case Plan.Run next -> new Step.SendPart(part, next);
             case Plan.MoveBlocks(SqlError _, Pin pin) -> new Step.MoveBlocks(pin, new Step.DropTarget());
             case Plan.Refuse _, Plan.Wait _ -> new Step.DropTarget();
         };
+    }
+
+    /** The wait of a {@link Step.SendPart} is over, and its part is under way. */
+    public void sentPart(Request part, Plan.Run plan) {
+        effects = plan.effects();
+        changesSessionLater |= SessionChanges.matterToLaterStatements(part.executed(), facts);
     }
 
     /** The client or a timer has cancelled the request. It gets this error unless an attempt is answered first. */
@@ -305,7 +311,6 @@ public final class RequestMachine {
         if (isRefusedByStandby
                 && canRepeat
                 && !transaction.isInBlock()
-                && cancellation == null
                 && facts.cluster(Set.of()).role() != ClusterView.Role.READ_REPLICA) {
             findings = findings.onPrimary();
             return new Step.Discard(new Step.Restart());
@@ -313,7 +318,19 @@ public final class RequestMachine {
         if (canRepeat && recheck() == Recheck.READ_ONLY_QUERY && SqlState.READ_ONLY_SQL_TRANSACTION.equals(failure)) {
             return new Step.Discard(giveUp(Errors.UNKNOWN_OUTCOME));
         }
+        if (canRepeat
+                && failure != null
+                && isInterruption(failure)
+                && !transaction.isInBlock()
+                && doubt.mayHaveCommitted()) {
+            return new Step.Discard(giveUp(Errors.UNKNOWN_OUTCOME));
+        }
         return new Step.Complete();
+    }
+
+    /** A lack of resources (class 53), a lock timeout, or an intervention such as a cancel (57) says nothing about an earlier attempt. */
+    private static boolean isInterruption(String sqlState) {
+        return sqlState.startsWith("53") || sqlState.startsWith("57") || sqlState.equals(SqlState.LOCK_NOT_AVAILABLE);
     }
 
     /** Whether an answered attempt may still count as lost, because another one would do the same. */
@@ -409,7 +426,7 @@ public final class RequestMachine {
 
     /** The error for a request that is given up for this reason. It must not deny a write that a lost attempt may have committed. */
     public SqlError errorFor(SqlError reason) {
-        return doubt == Doubt.NONE || doubt == Doubt.QUERY ? reason : Errors.UNKNOWN_OUTCOME;
+        return doubt.mayHaveCommitted() ? Errors.UNKNOWN_OUTCOME : reason;
     }
 
     /** Reports the loss of a target that has got the request. */

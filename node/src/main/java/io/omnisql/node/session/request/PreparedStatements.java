@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The prepared statements of a session as its client knows them, by raw name. The unnamed statement has the empty name. */
@@ -47,6 +48,11 @@ public final class PreparedStatements {
     /** Removes all statements that have a name. */
     public void removeNamed() {
         List.copyOf(byName.keySet()).stream().filter(name -> !name.isEmpty()).forEach(name -> set(name, null));
+    }
+
+    /** The names whose definitions have changed since {@link #confirm}. */
+    public Set<String> unconfirmed() {
+        return Collections.unmodifiableSet(undo.keySet());
     }
 
     /** Makes the changes final, because the client has got their answers. */

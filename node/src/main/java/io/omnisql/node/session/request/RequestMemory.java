@@ -55,7 +55,7 @@ public final class RequestMemory {
 
     /** The part of these bytes of requests that the reservation does not cover. */
     public long uncovered(long bytes) {
-        return Math.max(0, bytes - account.reserved());
+        return isPrepaid ? 0 : Math.max(0, bytes - account.reserved());
     }
 
     /** For a message with which the request has this size. */

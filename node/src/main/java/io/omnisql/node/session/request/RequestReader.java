@@ -75,7 +75,7 @@ public final class RequestReader {
 
     /** About the memory of what it has not returned yet, and of the statements of portals. */
     public long heapBytes() {
-        return input.unread() + bytes + parsed.heapBytes() + portals.heapBytes();
+        return Math.max(input.heapBytes(), input.unread() + bytes) + parsed.heapBytes() + portals.heapBytes();
     }
 
     /** The next request or part; null if more bytes or memory must arrive. Throws {@link ProtocolViolation} if they are no client's messages. */

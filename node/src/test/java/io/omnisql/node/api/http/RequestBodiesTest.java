@@ -61,7 +61,7 @@ class RequestBodiesTest {
                 RequestBodies.Body second = bodies.open()) {
             byte[] _ = first.read(chunks(bytes(BODY_MAX)), (long) BODY_MAX);
 
-            assertThatThrownBy(() -> second.read(chunks(bytes(0)), (long) BODY_MAX))
+            assertThatThrownBy(() -> second.read(chunks(bytes(BODY_MAX)), (long) BODY_MAX))
                     .isInstanceOfSatisfying(
                             RequestRefused.class,
                             refused -> assertThat(refused.error().sqlState()).isEqualTo("53200"));
@@ -74,7 +74,7 @@ class RequestBodiesTest {
     @Test
     void bodyThatNeverFitsTheBudgetInvitesNoRetry() {
         try (RequestBodies.Body body = new RequestBodies(budget, 4 * BODY_MAX, Duration.ofMinutes(1)).open()) {
-            assertThatThrownBy(() -> body.read(chunks(bytes(0)), 4L * BODY_MAX))
+            assertThatThrownBy(() -> body.read(chunks(bytes(4 * BODY_MAX)), 4L * BODY_MAX))
                     .isInstanceOfSatisfying(
                             RequestRefused.class,
                             refused -> assertThat(refused.error().sqlState()).isEqualTo("54000"));

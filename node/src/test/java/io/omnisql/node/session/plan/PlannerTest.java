@@ -72,6 +72,7 @@ class PlannerTest {
             leader key checked          | TABLE adding                                    | LEADER ANY KEYED
             leader                      | SELECT add_job()                                | LEADER ANY WATCHED
             leader                      | TABLE adding                                    | LEADER ANY WATCHED
+            leader read-only            | SELECT add_job()                                | LEADER ANY PLAIN
             leader                      | SELECT reads()                                  | LEADER ANY PLAIN
             leader                      | SELECT add_job(), dynamic()                     | LEADER ANY PLAIN
             leader                      | DECLARE c CURSOR FOR SELECT add_job()           | LEADER ANY PLAIN
@@ -101,6 +102,7 @@ class PlannerTest {
             leader                      | INSERT INTO t VALUES (nextval('s'))              | false
             leader block-at-leader      | INSERT INTO t VALUES (nextval('s'))              | true
             leader                      | SELECT dynamic()                                 | true
+            leader                      | SELECT nextval('s'), add_job()                   | true
             leader                      | SET LOCAL synchronous_commit = off; DELETE FROM t | true
             leader asynchronous         | DELETE FROM t                                    | true
             leader asynchronous         | TABLE t                                          | false

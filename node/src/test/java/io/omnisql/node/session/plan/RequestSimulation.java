@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 
 /**
  * A random client behaves like a driver, which ignores the answers to BEGIN, SET and its own cleanups. Whatever fails, it sees what one PostgreSQL
@@ -97,8 +96,8 @@ public final class RequestSimulation {
         Duration age = Duration.ZERO;
         boolean isExpired = false;
         for (int left = random.nextInt(5); left >= 0; left--) {
-            var action = new Action(
-                    left == 0 ? Type.COMMIT : IN_BLOCK.get(random.nextInt(IN_BLOCK.size())), ++lastNumber);
+            var action =
+                    new Action(left == 0 ? Type.COMMIT : IN_BLOCK.get(random.nextInt(IN_BLOCK.size())), ++lastNumber);
             Duration pause = Duration.ofSeconds(random.nextInt(4) == 0 ? random.nextInt(14) : 0);
             age = age.plus(pause);
             isExpired |= pause.compareTo(SimulatedSession.LIMITS.idle()) >= 0

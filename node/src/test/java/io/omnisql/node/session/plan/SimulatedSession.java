@@ -189,6 +189,7 @@ final class SimulatedSession implements RequestMachine.Facts {
                 case Step.AskLog _ -> machine.logged(askLog());
                 case Step.AnswerFromLog _ -> {
                     assertThat(hasShownRows).as("rows before another answer").isFalse();
+                    failure = null;
                     yield machine.answered(null, false, Shown.NOTHING);
                 }
                 case Step.Complete _ -> complete();

@@ -124,6 +124,15 @@ class RequestReaderTest {
     }
 
     @Test
+    void startOfTheNextMessageKeepsNoLargeRequestInMemory() {
+        Buffer large = FrontendMessage.query("SELECT '" + "x".repeat(LARGE_BYTES) + "'");
+
+        assertThat(read(reader, large.appendByte((byte) 'Q'))).hasSize(1);
+
+        assertThat(reader.heapBytes()).isLessThan(1_000);
+    }
+
+    @Test
     void largeCopyDataBecomesSeveralWholeMessages() {
         Buffer data = Buffer.buffer("0123456789".repeat(50_000));
 
