@@ -14,13 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Carries a {@link BackupRequest} to a node, which may be this one. It travels as a request for progress with a payload.
- */
+/** Carries a {@link BackupRequest} to a node, which may be this one. */
 record BackupCalls(NodeId self, PeerCalls peers, Receiver receiver) {
-    /** The first byte of a request and of its answer. */
-    private static final byte MARK = 2;
-
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
     private static final Duration RESTORE_POINT_MAX = Duration.ofSeconds(60);
 
@@ -47,7 +42,7 @@ record BackupCalls(NodeId self, PeerCalls peers, Receiver receiver) {
                 peers.call(node, PeerCalls.Kind.PROGRESS, encode(request), timeout),
                 timeout,
                 "Node " + node.value() + " does not answer");
-        if (!isMarked(bytes)) {
+        if (bytes.length == 0 || bytes[0] != PeerCalls.Marker.BACKUP.code()) {
             throw Refusal.conflict("backup_not_configured", "node " + node.value() + " has no omnisql.backup.location");
         }
         Answer answer = decode(bytes, Answer.class);
@@ -57,11 +52,9 @@ record BackupCalls(NodeId self, PeerCalls peers, Receiver receiver) {
         return ArchiveJson.read(ArchiveJson.write(requireNonNull(answer.body)), type);
     }
 
-    /** A handler that answers these requests, and passes all others on. */
-    PeerCalls.Handler answering(PeerCalls.Handler others) {
-        return (from, kind, payload) -> kind == PeerCalls.Kind.PROGRESS && isMarked(payload)
-                ? CompletableFuture.supplyAsync(() -> encode(answer(payload)), Thread::startVirtualThread)
-                : others.handle(from, kind, payload);
+    /** Answers a peer on a thread of its own. */
+    CompletableFuture<byte[]> answerPeer(byte[] payload) {
+        return CompletableFuture.supplyAsync(() -> encode(answer(payload)), Thread::startVirtualThread);
     }
 
     private Answer answer(byte[] payload) {
@@ -75,16 +68,8 @@ record BackupCalls(NodeId self, PeerCalls peers, Receiver receiver) {
         }
     }
 
-    private static boolean isMarked(byte[] bytes) {
-        return bytes.length > 0 && bytes[0] == MARK;
-    }
-
     private static byte[] encode(Object message) {
-        byte[] json = ArchiveJson.write(message);
-        byte[] bytes = new byte[1 + json.length];
-        bytes[0] = MARK;
-        System.arraycopy(json, 0, bytes, 1, json.length);
-        return bytes;
+        return PeerCalls.Marker.BACKUP.prefix(ArchiveJson.write(message));
     }
 
     private static <T> T decode(byte[] bytes, Class<T> type) throws IOException {

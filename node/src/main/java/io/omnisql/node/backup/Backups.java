@@ -6,6 +6,7 @@ import io.omnisql.backup.leader.Refusal;
 import io.omnisql.backup.leader.Report;
 import io.omnisql.backup.leader.Task;
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.node.cluster.transport.CallDispatcher;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Term;
@@ -118,9 +119,9 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    /** A handler that answers the backups of peers, and passes all other requests on. */
-    public PeerCalls.Handler answering(PeerCalls.Handler others) {
-        return calls.answering(others);
+    /** Registers the handler that answers the backups of peers. */
+    public void answerPeers(CallDispatcher dispatcher) {
+        dispatcher.register(PeerCalls.Marker.BACKUP, (_, payload) -> calls.answerPeer(payload));
     }
 
     private Object answer(BackupRequest request) throws Refusal {

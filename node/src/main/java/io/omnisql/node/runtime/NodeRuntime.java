@@ -16,6 +16,7 @@ import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.membership.Progress;
 import io.omnisql.node.cluster.membership.StatusWatch;
+import io.omnisql.node.cluster.transport.CallDispatcher;
 import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
@@ -323,15 +324,19 @@ final class NodeRuntime implements AutoCloseable {
                 new ClusterSessions(replicator, built.sqlServer, transport, gateways, built.configuration::others);
         sessions.serveClients();
         new SessionsFile(sessions, built.postgres.files()).start(closing(new Periodic()));
-        PeerCalls.Handler calls = prewarmer.answering(LimitCalls.answering(
-                built.postgres.limits(),
-                replicator.damage().answering(sessions.answering(parts.console().answering(built)))));
+        var dispatcher = new CallDispatcher(built);
+        built.backups.ifPresent(backups -> backups.answerPeers(dispatcher));
+        prewarmer.answerPeers(dispatcher);
+        LimitCalls.answerPeers(dispatcher, built.postgres.limits());
+        replicator.damage().answerPeers(dispatcher);
+        sessions.answerPeers(dispatcher);
+        parts.console().answerPeers(dispatcher);
         components = built;
         transport.start(
                 cluster.directory(built.configuration.current()),
                 new PeerTransport.Handlers(
                         built.loop,
-                        built.backups.map(backups -> backups.answering(calls)).orElse(calls),
+                        dispatcher,
                         upgrade.steps()
                                 .answering(Migration.answering(
                                         identityFile,

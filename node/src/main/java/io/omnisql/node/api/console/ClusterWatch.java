@@ -29,9 +29,7 @@ final class ClusterWatch {
 
     private static final Duration AGE_MAX = Duration.ofMillis(1_950);
     private static final Duration ANSWER_MAX = Duration.ofMillis(800);
-
-    /** A node asks for a report with a request for progress that has a payload. */
-    private static final byte[] REPORT_REQUEST = {1};
+    private static final byte[] REPORT_REQUEST = {PeerCalls.Marker.CONSOLE_REPORT.code()};
 
     private final OwnNode own;
     private final LoadHistory history;
@@ -66,11 +64,6 @@ final class ClusterWatch {
         this.own = own;
         this.history = history;
         this.events = new EventLog(own.id());
-    }
-
-    /** Whether a peer's request asks for {@link #report}. */
-    static boolean asksForReport(PeerCalls.Kind kind, byte[] payload) {
-        return kind == PeerCalls.Kind.PROGRESS && payload.length > 0;
     }
 
     /** Records this node's events and load. */

@@ -9,6 +9,7 @@ import io.omnisql.node.api.console.Console.Check;
 import io.omnisql.node.api.http.RequestRefused;
 import io.omnisql.node.api.http.SqlService;
 import io.omnisql.node.api.insights.Insights;
+import io.omnisql.node.cluster.transport.CallDispatcher;
 import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
@@ -98,13 +99,12 @@ public class ConsoleRoutes {
         };
     }
 
-    /** A handler that answers the consoles of peers, and passes all other requests on. */
-    public PeerCalls.Handler answering(PeerCalls.Handler others) {
-        return insights.answering((from, kind, payload) -> {
+    /** Registers the handlers that answer the consoles of peers while this node runs. */
+    public void answerPeers(CallDispatcher dispatcher) {
+        dispatcher.register(PeerCalls.Marker.INSIGHTS, (_, payload) -> insights.answerPeer(payload));
+        dispatcher.register(PeerCalls.Marker.CONSOLE_REPORT, (_, _) -> {
             Console running = console;
-            return running != null && ClusterWatch.asksForReport(kind, payload)
-                    ? CompletableFuture.supplyAsync(running::report, Thread::startVirtualThread)
-                    : others.handle(from, kind, payload);
+            return running == null ? null : CompletableFuture.supplyAsync(running::report, Thread::startVirtualThread);
         });
     }
 

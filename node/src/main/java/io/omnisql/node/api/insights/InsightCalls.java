@@ -6,7 +6,6 @@ import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -22,25 +21,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * Puts a {@link Question} to all nodes, and answers it for this one. It travels as a request for progress with a payload.
- * Thread-safe.
- */
+/** Puts a {@link Question} to all nodes, and answers it for this one. Thread-safe. */
 final class InsightCalls {
-    /** The first byte of a question and of its answer. */
-    private static final byte MARK = 'I';
-
     private static final Duration ANSWER_MAX = Duration.ofSeconds(8);
     private static final Duration DATABASES_MAX = Duration.ofSeconds(5);
     private static final Duration QUEUE_MAX = Duration.ofSeconds(2);
 
     /** Each answer takes up to two of the node's own sessions of PostgreSQL. */
     private final Semaphore places = new Semaphore(3, true);
-
-    /** Whether a peer's request is for {@link #answer}. */
-    static boolean isQuestion(PeerCalls.Kind kind, byte[] payload) {
-        return kind == PeerCalls.Kind.PROGRESS && isMarked(payload);
-    }
 
     /** Answers a peer on a thread of its own. */
     CompletableFuture<byte[]> answer(NodeFacts node, byte[] question) {
@@ -137,13 +125,12 @@ final class InsightCalls {
         }
     }
 
-    private static boolean isMarked(byte[] payload) {
-        return payload.length > 1 && payload[0] == MARK && payload[1] == '{';
+    static boolean isMarked(byte[] payload) {
+        return payload.length > 1 && payload[0] == PeerCalls.Marker.INSIGHTS.code() && payload[1] == '{';
     }
 
     private static byte[] encode(Object message) {
-        byte[] json = Json.write(message);
-        return ByteBuffer.allocate(1 + json.length).put(MARK).put(json).array();
+        return PeerCalls.Marker.INSIGHTS.prefix(Json.write(message));
     }
 
     private static <T> T decode(byte[] payload, Class<T> type) throws IOException {

@@ -3,7 +3,6 @@ package io.omnisql.node.api.insights;
 import io.omnisql.node.api.admin.NodeFacts;
 import io.omnisql.node.api.admin.NodeView;
 import io.omnisql.node.cluster.membership.Reply;
-import io.omnisql.node.cluster.transport.PeerCalls;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
@@ -12,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Makes reports and plans from the statistics of all nodes. Both block for 20 s at most. Thread-safe. */
 @Singleton
@@ -36,12 +37,10 @@ public class Insights {
         this.view = view;
     }
 
-    /** A handler that answers the questions of peers, and passes all other requests on. */
-    public PeerCalls.Handler answering(PeerCalls.Handler others) {
-        return (from, kind, payload) -> {
-            Optional<NodeFacts> running = InsightCalls.isQuestion(kind, payload) ? view.facts() : Optional.empty();
-            return running.isPresent() ? calls.answer(running.get(), payload) : others.handle(from, kind, payload);
-        };
+    /** Answers the question of a peer. Null if the payload is no question, or this node does not run. */
+    public @Nullable CompletionStage<byte[]> answerPeer(byte[] payload) {
+        Optional<NodeFacts> running = InsightCalls.isMarked(payload) ? view.facts() : Optional.empty();
+        return running.map(node -> calls.answer(node, payload)).orElse(null);
     }
 
     /** The {@link InsightsReport}. It names the nodes that are missing from it. */

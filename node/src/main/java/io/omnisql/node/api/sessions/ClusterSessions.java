@@ -1,11 +1,15 @@
 package io.omnisql.node.api.sessions;
 
+import static io.omnisql.node.cluster.transport.PeerCalls.Marker.ALL_SESSIONS;
+import static io.omnisql.node.cluster.transport.PeerCalls.Marker.OWN_SESSIONS;
+
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.omnisql.admin.SessionList;
 import io.omnisql.admin.SessionList.Gap;
 import io.omnisql.admin.SessionList.Session;
 import io.omnisql.admin.SessionQuery;
 import io.omnisql.node.cluster.membership.Json;
+import io.omnisql.node.cluster.transport.CallDispatcher;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
 import io.omnisql.node.gateway.GatewayService;
@@ -13,7 +17,6 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.PgServer;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,11 +50,6 @@ public record ClusterSessions(
     private static final Duration MEMBERS_ANSWER_MAX = Duration.ofMillis(1_600);
     private static final Executor THREADS = Thread::startVirtualThread;
 
-    /** The first bytes of requests for progress that ask for sessions. Any query but that for all follows. */
-    private static final byte OWN = 's';
-
-    private static final byte ALL = 'S';
-
     /**
      * The sessions of one node.
      *
@@ -84,15 +82,12 @@ public record ClusterSessions(
                 THREADS);
     }
 
-    /** A handler that answers the requests of peers for sessions, and passes all others on. */
-    public PeerCalls.Handler answering(PeerCalls.Handler others) {
-        return (from, kind, payload) -> switch (kind == PeerCalls.Kind.PROGRESS && payload.length > 0
-                ? payload[0]
-                : 0) {
-            case OWN -> own(queryIn(payload)).thenApplyAsync(Json::write, THREADS);
-            case ALL -> CompletableFuture.supplyAsync(() -> Json.write(askAll(queryIn(payload))), THREADS);
-            default -> others.handle(from, kind, payload);
-        };
+    /** Registers the handlers that answer the requests of peers for sessions. */
+    public void answerPeers(CallDispatcher dispatcher) {
+        dispatcher.register(OWN_SESSIONS, (_, payload) -> own(queryIn(payload)).thenApplyAsync(Json::write, THREADS));
+        dispatcher.register(
+                ALL_SESSIONS,
+                (_, payload) -> CompletableFuture.supplyAsync(() -> Json.write(askAll(queryIn(payload))), THREADS));
     }
 
     private static SessionQuery queryIn(byte[] payload) {
@@ -106,7 +101,7 @@ public record ClusterSessions(
     private Optional<SessionList> askMember(SessionQuery query) {
         return transport.connectedPeers().stream()
                 .findFirst()
-                .flatMap(member -> within(MEMBERS_ANSWER_MAX, call(member, ALL, query, MEMBERS_ANSWER_MAX))
+                .flatMap(member -> within(MEMBERS_ANSWER_MAX, call(member, ALL_SESSIONS, query, MEMBERS_ANSWER_MAX))
                         .join())
                 .flatMap(answer -> decode(answer, SessionList.class));
     }
@@ -116,7 +111,8 @@ public record ClusterSessions(
         answers.put(name(replication.self()), within(ANSWER_MAX, own(query).thenApplyAsync(Json::write, THREADS)));
         transport
                 .connectedPeers()
-                .forEach(peer -> answers.put(name(peer), within(ANSWER_MAX, call(peer, OWN, query, ANSWER_MAX))));
+                .forEach(peer ->
+                        answers.put(name(peer), within(ANSWER_MAX, call(peer, OWN_SESSIONS, query, ANSWER_MAX))));
         gateways.sessions(query, ANSWER_MAX)
                 .forEach((gateway, answer) -> answers.put(gateway, within(ANSWER_MAX, answer)));
 
@@ -151,11 +147,9 @@ public record ClusterSessions(
                 .thenApply(sessions -> new Part(sessions, neighbours));
     }
 
-    private CompletionStage<byte[]> call(NodeId peer, byte request, SessionQuery query, Duration timeout) {
+    private CompletionStage<byte[]> call(NodeId peer, PeerCalls.Marker marker, SessionQuery query, Duration timeout) {
         byte[] json = query.equals(SessionQuery.ALL) ? new byte[0] : Json.write(query);
-        byte[] payload =
-                ByteBuffer.allocate(1 + json.length).put(request).put(json).array();
-        return transport.call(peer, PeerCalls.Kind.PROGRESS, payload, timeout);
+        return transport.call(peer, PeerCalls.Kind.PROGRESS, marker.prefix(json), timeout);
     }
 
     private static CompletableFuture<Optional<byte[]>> within(Duration timeout, CompletionStage<byte[]> call) {

@@ -56,6 +56,34 @@ public interface PeerCalls {
         }
     }
 
+    /** The first byte of a {@link Kind#PROGRESS} request that is meant for a feature. The code is sent. */
+    enum Marker {
+        CONSOLE_REPORT(1),
+        BACKUP(2),
+        DAMAGE(3),
+        INSIGHTS('I'),
+        LIMIT('L'),
+        PREWARM('P'),
+        ALL_SESSIONS('S'),
+        OWN_SESSIONS('s');
+
+        private final byte code;
+
+        Marker(int code) {
+            this.code = (byte) code;
+        }
+
+        /** The byte on the wire. */
+        public byte code() {
+            return code;
+        }
+
+        /** Returns this marker followed by the body. */
+        public byte[] prefix(byte[] body) {
+            return ByteBuffer.allocate(1 + body.length).put(code).put(body).array();
+        }
+    }
+
     /** Answers requests of peers. Called on an event loop, so it must not block. A stage that fails makes the peer's call fail. */
     interface Handler {
         /** Returns the answer to one request. */

@@ -5,7 +5,6 @@ import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -16,15 +15,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import org.jboss.logging.Logger;
 
-/**
- * Carries a {@link Question} to a member. It travels as a request for progress with a payload. Thread-safe.
- */
+/** Carries a {@link Question} to a member. Thread-safe. */
 final class DamageCalls {
     private static final Logger LOG = Logger.getLogger(DamageCalls.class);
-
-    /** The first byte of a question and of its answer. */
-    private static final byte MARK = 3;
-
     private static final int ANSWERS_MAX = 32;
 
     private final PeerCalls peers;
@@ -55,14 +48,8 @@ final class DamageCalls {
         Object answer(NodeId from, Question question) throws IOException;
     }
 
-    /** A handler that lets the respondent answer questions, and passes all other requests on. */
-    PeerCalls.Handler answering(Respondent respondent, PeerCalls.Handler others) {
-        return (from, kind, payload) -> kind == PeerCalls.Kind.PROGRESS && isMarked(payload)
-                ? answer(respondent, from, payload)
-                : others.handle(from, kind, payload);
-    }
-
-    private CompletionStage<byte[]> answer(Respondent respondent, NodeId from, byte[] payload) {
+    /** Lets the respondent answer a peer on a thread of its own. */
+    CompletionStage<byte[]> answer(Respondent respondent, NodeId from, byte[] payload) {
         if (!answers.tryAcquire()) {
             return CompletableFuture.failedFuture(new IOException("Too many checks of peers run on this node"));
         }
@@ -80,13 +67,8 @@ final class DamageCalls {
         return answer;
     }
 
-    private static boolean isMarked(byte[] bytes) {
-        return bytes.length > 0 && bytes[0] == MARK;
-    }
-
     private static byte[] encode(Object message) {
-        byte[] json = Json.write(message);
-        return ByteBuffer.allocate(1 + json.length).put(MARK).put(json).array();
+        return PeerCalls.Marker.DAMAGE.prefix(Json.write(message));
     }
 
     private static <T> T decode(byte[] bytes, Class<T> type) throws IOException {

@@ -1,6 +1,7 @@
 package io.omnisql.node.replication.damage;
 
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.node.cluster.transport.CallDispatcher;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.postgres.server.PostgresServer;
 import java.time.Duration;
@@ -78,8 +79,9 @@ public final class DamageChecks {
                 : report;
     }
 
-    /** A handler that answers the checks of peers, and passes all other requests on. */
-    public PeerCalls.Handler answering(PeerCalls.Handler others) {
-        return calls.answering((from, question) -> own.answer(from, question, verdicts), others);
+    /** Registers the handler that answers the checks of peers. */
+    public void answerPeers(CallDispatcher dispatcher) {
+        DamageCalls.Respondent respondent = (from, question) -> own.answer(from, question, verdicts);
+        dispatcher.register(PeerCalls.Marker.DAMAGE, (from, payload) -> calls.answer(respondent, from, payload));
     }
 }

@@ -2,6 +2,7 @@ package io.omnisql.node.replication.prewarm;
 
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.node.cluster.transport.CallDispatcher;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Term;
@@ -22,10 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import org.jboss.logging.Logger;
 
-/**
- * Runs one {@link Sweep} after another at a follower, and answers those of other members. A question names a file, and travels as a request
- * for progress.
- */
+/** Runs one {@link Sweep} after another at a follower, and answers those of other members. A question names a file. */
 public final class Prewarmer {
     private static final Logger LOG = Logger.getLogger(Prewarmer.class);
     private static final Duration ROUND = Duration.ofSeconds(10);
@@ -37,9 +35,6 @@ public final class Prewarmer {
     private static final Duration READS_MAX = Duration.ofMinutes(1);
     private static final int ANSWERS_MAX = 8;
     private static final int RATE_KIB_MAX = 1 << 20;
-
-    /** The first byte of a question and of its answer. */
-    private static final byte MARK = 'P';
 
     private final Replication replication;
     private final PeerCalls peers;
@@ -96,27 +91,27 @@ public final class Prewarmer {
     }
 
     private BitSet ask(NodeId leader, String file) throws IOException {
-        byte[] question = marked(file.getBytes(StandardCharsets.US_ASCII));
+        byte[] question = PeerCalls.Marker.PREWARM.prefix(file.getBytes(StandardCharsets.US_ASCII));
         byte[] answer = Blocking.await(
                 peers.call(leader, PeerCalls.Kind.PROGRESS, question, ANSWER_MAX), ANSWER_MAX, "No answer");
         return BitSet.valueOf(ByteBuffer.wrap(answer, 1, answer.length - 1));
     }
 
-    /** A handler that answers the questions of followers, and passes all other requests on. */
-    public PeerCalls.Handler answering(PeerCalls.Handler others) {
-        return (from, kind, payload) -> kind == PeerCalls.Kind.PROGRESS && isMarked(payload)
-                ? answer(new String(payload, 1, payload.length - 1, StandardCharsets.US_ASCII))
-                : others.handle(from, kind, payload);
+    /** Registers the handler that answers the questions of followers. */
+    public void answerPeers(CallDispatcher dispatcher) {
+        dispatcher.register(PeerCalls.Marker.PREWARM, (_, payload) -> answer(payload));
     }
 
-    private CompletionStage<byte[]> answer(String file) {
+    private CompletionStage<byte[]> answer(byte[] question) {
+        String file = new String(question, 1, question.length - 1, StandardCharsets.US_ASCII);
         if (!answers.tryAcquire()) {
             return CompletableFuture.failedFuture(new IOException("Too many followers ask for cached pages"));
         }
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return marked(files.blocksOf(file).toByteArray());
+                        return PeerCalls.Marker.PREWARM.prefix(
+                                files.blocksOf(file).toByteArray());
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     } finally {
@@ -124,13 +119,5 @@ public final class Prewarmer {
                     }
                 },
                 Thread.ofPlatform().name("prewarm-answer").daemon()::start);
-    }
-
-    private static byte[] marked(byte[] bytes) {
-        return ByteBuffer.allocate(1 + bytes.length).put(MARK).put(bytes).array();
-    }
-
-    private static boolean isMarked(byte[] bytes) {
-        return bytes.length > 0 && bytes[0] == MARK;
     }
 }

@@ -116,12 +116,12 @@ class VerdictsTest {
 
     /** Members without an entry in {@code running} are down. */
     private static Verdicts verdicts(List<NodeId> others, Map<NodeId, Member> running, DamageMark mark) {
-        PeerCalls.Handler down = (_, _, _) -> CompletableFuture.failedFuture(new IOException("No link"));
-        PeerCalls peers = (peer, kind, payload, _) -> {
+        PeerCalls peers = (peer, _, payload, _) -> {
             Member member = running.get(peer);
             var calls = new DamageCalls((_, _, _, _) -> new CompletableFuture<>());
-            return (member == null ? down : calls.answering((_, question) -> member.answer(question), down))
-                    .handle(SELF, kind, payload);
+            return member == null
+                    ? CompletableFuture.failedFuture(new IOException("No link"))
+                    : calls.answer((_, question) -> member.answer(question), SELF, payload);
         };
         var point = new LogPoint(0, 1, new Term(LEADER, 1), List.of(), 0, 0);
         var node = new Follower(others, new WalProgress(TestPostgres.VERSION, point, WalProgress.Events.NONE));
