@@ -22,6 +22,8 @@ public enum FeatureKind {
     REGRESSION_SCRIPTS,
     /** More clients than backends. */
     PRESSURE,
+    /** They send much, read little and wait. */
+    GREEDY_CLIENTS,
     /** The run ends at the limit. */
     TRANSACTION_IDS_NEAR_THEIR_LIMIT;
 
@@ -43,6 +45,7 @@ public enum FeatureKind {
             case SMALL_WAL -> new SmallWal();
             case REGRESSION_SCRIPTS -> new RegressionScripts(folder);
             case PRESSURE -> new Pressure();
+            case GREEDY_CLIENTS -> new GreedyWaves();
             case TRANSACTION_IDS_NEAR_THEIR_LIMIT -> new TransactionIdLimit();
         };
     }
