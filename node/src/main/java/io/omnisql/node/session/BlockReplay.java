@@ -1,9 +1,5 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.session.backend.BlockJournal;
-import io.omnisql.node.session.backend.Script;
-import io.omnisql.node.session.backend.SessionState;
-import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.plan.BlockLimits;
 import io.omnisql.node.session.plan.Findings;
 import io.omnisql.node.session.plan.Plan;
@@ -13,7 +9,12 @@ import io.omnisql.node.session.plan.Repetition;
 import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.plan.Step;
 import io.omnisql.node.session.plan.TransactionState;
+import io.omnisql.node.session.replay.BlockJournal;
+import io.omnisql.node.session.replay.BlockTimeouts;
 import io.omnisql.node.session.request.Request;
+import io.omnisql.node.session.server.Script;
+import io.omnisql.node.session.server.Target;
+import io.omnisql.node.session.state.SessionState;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.SqlError;

@@ -2,9 +2,9 @@ package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.WatchedWrite;
-import io.omnisql.node.session.backend.Server;
-import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.leader.Control.Watch;
+import io.omnisql.node.session.server.Server;
+import io.omnisql.node.session.server.Target;
 import io.omnisql.postgres.sql.Statement;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
-import io.omnisql.node.session.backend.SessionState;
-import io.omnisql.node.session.backend.Targets;
 import io.omnisql.node.session.plan.Site;
+import io.omnisql.node.session.state.SessionState;
+import io.omnisql.node.session.state.Targets;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.BackendMessage;

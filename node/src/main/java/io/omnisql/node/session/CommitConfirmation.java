@@ -1,6 +1,6 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.session.backend.Server;
+import io.omnisql.node.session.server.Server;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

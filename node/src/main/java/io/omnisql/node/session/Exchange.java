@@ -1,13 +1,13 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.session.backend.SessionState;
-import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.plan.LostAttempt.Shown;
 import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.request.Message;
 import io.omnisql.node.session.request.Prepared;
 import io.omnisql.node.session.request.Request;
 import io.omnisql.node.session.request.RequestReader;
+import io.omnisql.node.session.server.Target;
+import io.omnisql.node.session.state.SessionState;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;

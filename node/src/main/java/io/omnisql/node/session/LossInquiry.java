@@ -2,11 +2,11 @@ package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.WatchedWrite;
-import io.omnisql.node.session.backend.Server;
-import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.plan.LostAttempt.Cause;
 import io.omnisql.node.session.plan.RequestMachine.Outcome;
 import io.omnisql.node.session.request.Errors;
+import io.omnisql.node.session.server.Server;
+import io.omnisql.node.session.server.Target;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.server.CrashReport;

@@ -3,12 +3,7 @@ package io.omnisql.node.session;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
-import io.omnisql.node.session.backend.ReadPlacement;
-import io.omnisql.node.session.backend.Routines;
-import io.omnisql.node.session.backend.SessionState;
-import io.omnisql.node.session.backend.Target;
-import io.omnisql.node.session.backend.Target.Loss;
-import io.omnisql.node.session.backend.Targets;
+import io.omnisql.node.session.code.Routines;
 import io.omnisql.node.session.plan.Findings.Code;
 import io.omnisql.node.session.plan.Plan;
 import io.omnisql.node.session.plan.Plan.Freshness;
@@ -21,6 +16,11 @@ import io.omnisql.node.session.plan.Step;
 import io.omnisql.node.session.plan.Step.Recheck;
 import io.omnisql.node.session.request.Errors;
 import io.omnisql.node.session.request.Request;
+import io.omnisql.node.session.server.Target;
+import io.omnisql.node.session.server.Target.Loss;
+import io.omnisql.node.session.state.ReadPlacement;
+import io.omnisql.node.session.state.SessionState;
+import io.omnisql.node.session.state.Targets;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
@@ -284,8 +284,8 @@ final class Preparation {
                 ? readCodeAhead(run, target)
                 : run.freshness() == Freshness.ANY ? Future.succeededFuture() : state.readCode(target);
         await(Wait.CALL, code, read -> {
-            if (!isPrimary && Targets.isDatabaseReplaced(read.cause())) {
-                attempt.complete(new Fatal(Targets.DATABASE_REPLACED));
+            if (!isPrimary && Errors.isDatabaseReplaced(read.cause())) {
+                attempt.complete(new Fatal(Errors.DATABASE_REPLACED));
             } else {
                 Code known = read.failed() && !isPrimary
                         ? Code.UNREADABLE

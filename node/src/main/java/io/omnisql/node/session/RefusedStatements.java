@@ -1,13 +1,13 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.session.backend.SessionState;
-import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.plan.Plan;
 import io.omnisql.node.session.plan.Site;
 import io.omnisql.node.session.request.Errors;
 import io.omnisql.node.session.request.Message;
 import io.omnisql.node.session.request.Request;
+import io.omnisql.node.session.server.Target;
+import io.omnisql.node.session.state.SessionState;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Messages;

@@ -1,6 +1,6 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.session.backend.Server;
+import io.omnisql.node.session.server.Server;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.sql.Pin;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.session.backend.BlockJournal;
-import io.omnisql.node.session.backend.ReadPlacement;
-import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.plan.ClusterView;
 import io.omnisql.node.session.plan.RequestMachine;
 import io.omnisql.node.session.plan.SessionView;
 import io.omnisql.node.session.plan.Site;
+import io.omnisql.node.session.replay.BlockJournal;
 import io.omnisql.node.session.request.PreparedStatements;
 import io.omnisql.node.session.request.Request;
+import io.omnisql.node.session.state.ReadPlacement;
+import io.omnisql.node.session.state.SessionState;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.sql.StoredCode;
 import java.util.Set;

@@ -1,11 +1,10 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
-import io.omnisql.node.session.backend.BackendPools;
-import io.omnisql.node.session.backend.CodeCaches;
-import io.omnisql.node.session.backend.Servers;
-import io.omnisql.node.session.backend.SessionsView;
+import io.omnisql.node.session.code.CodeCaches;
 import io.omnisql.node.session.memory.MemoryBudget;
+import io.omnisql.node.session.server.Servers;
+import io.omnisql.node.session.sharing.BackendPools;
 import io.omnisql.postgres.login.ClientSettings;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.omnisql.node.session;
 
 import io.omnisql.admin.SessionQuery.Signal;
-import io.omnisql.node.session.backend.LastStatement;
 import io.omnisql.node.session.request.Message;
 import io.omnisql.node.session.request.Request;
+import io.omnisql.node.session.state.LastStatement;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.sql.Statement;

@@ -1,7 +1,7 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.plan.TransactionState;
+import io.omnisql.node.session.server.Target;
 
 /** The transaction of a session between two requests. */
 sealed interface Transaction {

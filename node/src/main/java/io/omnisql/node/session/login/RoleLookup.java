@@ -4,7 +4,7 @@ import io.omnisql.base.hba.HbaRules;
 import io.omnisql.base.hba.RoleRules;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.reads.ReadRequest;
-import io.omnisql.node.session.backend.PrimaryQuery;
+import io.omnisql.node.session.server.PrimaryQuery;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.login.Memberships;
 import io.omnisql.postgres.login.ReadLevel;

@@ -1,8 +1,10 @@
 package io.omnisql.node.session.request;
 
 import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Pin;
+import org.jspecify.annotations.Nullable;
 
 /** The errors with which the node itself ends a request, a login or a session. */
 public final class Errors {
@@ -43,6 +45,12 @@ public final class Errors {
             SqlState.OUT_OF_MEMORY,
             "prepared statements use all memory that this node allows for them",
             "Close the statements that the session no longer needs.");
+
+    /** The error that ends a session whose database no longer has its name. A primary does not see the sessions of standbys. */
+    public static final SqlError DATABASE_REPLACED = SqlError.withHint(
+            SqlState.ADMIN_SHUTDOWN,
+            "terminating connection: the database of this session was dropped or renamed",
+            "Connect again.");
 
     public static final SqlError TOO_MANY_CLIENTS =
             SqlError.of(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
@@ -122,6 +130,11 @@ public final class Errors {
     /** This reason to end a session, for a request that may have committed. */
     public static SqlError unknownOutcome(SqlError reason) {
         return SqlError.withHint(SqlState.STATEMENT_COMPLETION_UNKNOWN, reason.message(), CHECK_OUTCOME);
+    }
+
+    /** Whether the failure is {@link #DATABASE_REPLACED}. */
+    public static boolean isDatabaseReplaced(@Nullable Throwable failure) {
+        return failure instanceof SqlFailure refused && refused.error().equals(DATABASE_REPLACED);
     }
 
     /** The server of a pinned session is lost. */

@@ -1,10 +1,10 @@
 package io.omnisql.node.session.stream;
 
 import io.omnisql.node.postgres.guard.LocalSlots;
-import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.leader.PrimarySessions;
 import io.omnisql.node.session.plan.Guards;
+import io.omnisql.node.session.server.Server;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;

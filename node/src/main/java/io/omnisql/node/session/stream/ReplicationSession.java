@@ -2,10 +2,10 @@ package io.omnisql.node.session.stream;
 
 import io.omnisql.node.postgres.guard.LocalSlots;
 import io.omnisql.node.replication.Term;
-import io.omnisql.node.session.backend.Server;
-import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.memory.MemoryBudget;
+import io.omnisql.node.session.server.Server;
+import io.omnisql.node.session.server.Servers;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.login.Startup;
