@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Carries out the steps of a {@link RequestMachine} on a {@link ModelDatabase}. At each it may lose a server or a backend, refuse, or cancel. */
 final class SimulatedSession implements RequestMachine.Facts {
-    static final BlockLimits LIMITS = new BlockLimits(Duration.ofSeconds(10), Duration.ofSeconds(25));
+    static final BlockLimits LIMITS = new BlockLimits(Duration.ofSeconds(10), Duration.ofSeconds(12));
     private static final int STEPS_MAX = 500;
     private static final Map<Type, Request> REQUESTS = Arrays.stream(Type.values())
             .collect(Collectors.toMap(type -> type, type -> Examples.request(new Action(type, 0).sql())));
@@ -249,9 +249,8 @@ final class SimulatedSession implements RequestMachine.Facts {
         }
 
         private Step answer(Plan.Run plan) {
-            failure = machine.isCancelled() && action.type().writes()
-                    ? database.fail(SqlState.QUERY_CANCELED)
-                    : execute(plan);
+            boolean isInterrupted = machine.isCancelled() || random.nextInt(400) < faultPercent;
+            failure = isInterrupted && action.type().writes() ? database.fail(SqlState.QUERY_CANCELED) : execute(plan);
             boolean isRefused = plan.site() == Site.STANDBY && SqlState.READ_ONLY_SQL_TRANSACTION.equals(failure);
             return machine.answered(failure, isRefused, Shown.NOTHING);
         }
