@@ -11,6 +11,7 @@ import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ class GreedyClientsIT {
     private static final Duration WAVE_DURATION = Duration.ofSeconds(15);
     private static final int BYSTANDER_PAUSE_MILLIS = 100;
 
-    /** The load takes all processors, and an election could fail a bystander's statement. */
+    /** The load takes all processors, which makes heartbeats late. */
     private static final Map<String, String> SETTINGS = Map.of("OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS", "100");
 
     private final long seed = Long.getLong("seed", new Random().nextInt(Integer.MAX_VALUE));
@@ -51,8 +52,9 @@ class GreedyClientsIT {
             cluster.execute("CREATE TABLE bystander (node int)");
             await().atMost(TIMEOUT).until(gateway::isReady);
 
+            List<TestNode> members = List.of(cluster.node(1), cluster.node(2), cluster.node(3));
             List<Executable> checks =
-                    runWaves(List.of(cluster.leader(), cluster.followers().getFirst(), gateway));
+                    runWaves(List.of(cluster.leader(), cluster.followers().getFirst(), gateway), members);
 
             for (TestNode node : List.of(cluster.node(1), cluster.node(2), cluster.node(3), gateway)) {
                 checks.add(() -> GreedyClients.assertNeverOutOfMemory(node));
@@ -64,8 +66,8 @@ class GreedyClientsIT {
         }
     }
 
-    /** Runs the waves beside a bystander at each node, of which the first leads. Returns the checks of what the clients have seen. */
-    private List<Executable> runWaves(List<TestNode> nodes) throws IOException {
+    /** Runs the waves beside a bystander at each node. Returns the checks of what the clients have seen. */
+    private List<Executable> runWaves(List<TestNode> nodes, List<TestNode> members) throws IOException {
         List<Executable> checks = new ArrayList<>();
         var random = new SplittableRandom(seed);
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
@@ -77,8 +79,7 @@ class GreedyClientsIT {
                             .as("writes of the bystander at node %d", node.id())
                             .isPositive());
                 }
-                Future<?> lockWait = threads.submit(() ->
-                        nodes.getFirst().awaitInPostgres("bool_or(wait_event = 'relation') FROM pg_stat_activity"));
+                Future<?> lockWait = threads.submit(() -> awaitLockWait(members));
                 checks.add(lockWait::get);
                 for (int wave = 0; wave < WAVES; wave++) {
                     int connected = new GreedyClients(nodes, CLIENTS, WAVE_DURATION, random).run();
@@ -90,6 +91,19 @@ class GreedyClientsIT {
             }
         }
         return checks;
+    }
+
+    /** The load may cause an election, so any member can be the one. */
+    private static void awaitLockWait(List<TestNode> members) {
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(SQLException.class).until(() -> {
+            for (TestNode member : members) {
+                if (!member.queryPostgres("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'relation'")
+                        .isEmpty()) {
+                    return true;
+                }
+            }
+            return false;
+        });
     }
 
     /** Writes and reads until the end, and fails at the first error. Returns the number of writes. */
