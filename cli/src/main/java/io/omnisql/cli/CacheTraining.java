@@ -28,7 +28,7 @@ public final class CacheTraining {
     private static final String ANSWER = """
             HTTP/1.0 200 OK\r
             \r
-            {"status": "UP", "state": "Voting", "memberId": 1, "leader": 1, "incarnation": "0-0-0-0-0", "address": "localhost:1",
+            {"status": "UP", "state": "Voting", "memberId": 1, "leader": 1, "incarnation": "0-0-0-0-0", "address": "localhost:1", "version": "0",
              "checks": [{"name": "node", "data": {"postgres": true, "diskSizeBytes": 1, "diskFreeBytes": 1}}],
              "configuration": {"members": [{"memberId": 1, "incarnation": "0-0-0-0-0", "address": "localhost:1"}]}}""";
 
@@ -36,9 +36,11 @@ public final class CacheTraining {
 
     /** The only argument is an empty folder for temporary files. */
     public static void main(String... arguments) throws IOException {
-        Path folder = Path.of(arguments[0]);
-        var discarded = new PrintWriter(Writer.nullWriter());
-        var terminal = new Terminal(InputStream.nullInputStream(), discarded, discarded, false);
+        run(Path.of(arguments[0]), new PrintWriter(Writer.nullWriter()));
+    }
+
+    static void run(Path folder, PrintWriter output) throws IOException {
+        var terminal = new Terminal(InputStream.nullInputStream(), output, output, false);
         var installation =
                 new Installation("omnisql", folder, folder, folder, Map.of("OMNISQL_DATA", folder.toString()));
         try (var port = new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"))) {
