@@ -90,6 +90,12 @@ public final class CodeCache {
             return true;
         }
         long version = nodeVersion(idle);
+        Entry known = entry.get();
+        if (version != Replication.CATALOG_CHANGING
+                && known.version >= version
+                && idle.server().equals(known.server)) {
+            return false; // An answer has brought the news before the node's own log.
+        }
         return (version != last.nodeVersion || version == Replication.CATALOG_CHANGING)
                 && (!mayPause || last.foundChange || System.nanoTime() - last.endNanos > AHEAD_PAUSE.toNanos());
     }
@@ -137,8 +143,9 @@ public final class CodeCache {
 
     private Future<StoredCode> run(CodeReader own, Target idle) {
         long startNanos = System.nanoTime();
-        long version = idle.catalogVersion();
         long nodeVersion = nodeVersion(idle);
+        boolean isOwnPrimary = idle.server() instanceof Server.OfTerm primary && primary.isHere();
+        long version = isOwnPrimary ? Math.max(nodeVersion, idle.catalogVersion()) : idle.catalogVersion();
         CodeSnapshot before = entry.get().snapshot;
         return own.read(before)
                 .andThen(read -> {

@@ -44,10 +44,11 @@ final class CodeReader {
     /** The id of the code that belongs to no object. */
     private static final int COMMON = 0;
 
-    /** The client's answer must not wait for another session's DDL, and the client's settings must not interfere. It returns no rows. */
+    /** The client's answer must not wait for another session's DDL, and the client's settings must not interfere. The digest needs rows in a fixed order. It returns no rows. */
     private static final String SETTINGS = """
             SELECT pg_catalog.set_config(name, value, true) FROM (VALUES ('search_path', 'pg_catalog, pg_temp'), ('lock_timeout', '100ms'),
-              ('statement_timeout', '0'), ('jit', 'off'), ('quote_all_identifiers', 'off'), ('plan_cache_mode', 'auto')) AS own (name, value) OFFSET 6""";
+              ('statement_timeout', '0'), ('jit', 'off'), ('quote_all_identifiers', 'off'), ('plan_cache_mode', 'auto'),
+              ('max_parallel_workers_per_gather', '0'), ('synchronize_seqscans', 'off')) AS own (name, value) OFFSET 8""";
 
     private static final String VERSIONS =
             Script.resource(CodeReader.class, "code-versions.sql").formatted(Origin.DATABASE);

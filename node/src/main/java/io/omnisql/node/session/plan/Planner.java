@@ -55,7 +55,9 @@ public final class Planner {
         this.cluster = situation.cluster(findings.unreachable());
         this.settings = EffectiveSettings.of(request, session);
         this.executed = Effects.of(transaction.site() != null, request.executed());
-        this.mentioned = Effects.of(transaction.site() != null, request.mentioned());
+        this.mentioned = request.mentioned().size() == request.executed().size()
+                ? executed
+                : Effects.of(transaction.site() != null, request.mentioned());
     }
 
     /** The plan of a request, or of its first part. */
