@@ -10,8 +10,10 @@ import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.node.runtime.settings.EffectiveConfig;
 import io.omnisql.node.runtime.settings.Exposure;
+import io.omnisql.node.runtime.settings.NodeConfig;
 import io.omnisql.node.runtime.settings.SettingsFiles;
 import io.omnisql.node.runtime.settings.SettingsReview;
+import io.omnisql.node.runtime.settings.SettingsSources;
 import io.omnisql.node.upgrade.Installation;
 import io.omnisql.node.upgrade.UpgradeFile;
 import io.omnisql.postgres.server.Posix;
@@ -79,9 +81,19 @@ public final class NodeMain implements QuarkusApplication {
             SmallRyeConfig config = ConfigProvider.getConfig().unwrap(SmallRyeConfig.class);
             System.out.print(EffectiveConfig.print(config));
             SettingsReview.of(config).forEach(warning -> System.err.println("Warning: " + warning.message()));
+            check(config);
         } catch (ConfigurationException refused) {
             System.err.println(refused.getMessage());
             ApplicationLifecycleManager.getDefaultExitCodeHandler().accept(NodeLifecycle.REFUSED, refused);
+        }
+    }
+
+    private static void check(SmallRyeConfig config) {
+        try {
+            NodeConfig _ = new SettingsSources(config).mapped();
+        } catch (ConfigValidationException | IllegalArgumentException refused) {
+            SettingsFiles.places(config, refused.getMessage()).forEach(System.err::println);
+            throw new ConfigurationException(refused.getMessage());
         }
     }
 
@@ -108,6 +120,7 @@ public final class NodeMain implements QuarkusApplication {
                 "Settings (print-config also shows those of the HTTP servers):%n%s",
                 EffectiveConfig.print(config).replaceAll("(?m)^quarkus\\..*\n", ""));
         try {
+            SettingsFiles.checkExpressions(config);
             if (arguments.length > 0 && arguments[0].equals(QuorumLossRecovery.COMMAND)) {
                 return recover(arguments.length > 1 ? arguments[1] : null);
             }

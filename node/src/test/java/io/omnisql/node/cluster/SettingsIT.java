@@ -42,6 +42,7 @@ class SettingsIT {
         "quarkus.http.ssl-prot, 1",
         "quarkus.http.ssl-port, abc",
         "omnisql.sql.port, abc",
+        "omnisql.postgres.programs-folder, ${UNDEFINED}/bin",
         "omnisql.insecure, ture",
         "omnisql.timing.tick, soon",
         "omnisql.cluster.accept-quorum, 7",
@@ -106,6 +107,19 @@ class SettingsIT {
 
         assertThat(result.exitCode()).as(result.output()).isEqualTo(WRONG_SETTINGS);
         assertThat(result.output()).contains("omnisql.http.port").doesNotContain("\tat ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "omnisql.sql.execution-max, 5",
+        "omnisql.postgres.allow-unlogged, maybe",
+        "omnisql.postgres.programs-folder, ${UNDEFINED}/bin"
+    })
+    void printingTheSettingsRefusesALineThatWouldStopTheStart(String key, String value) throws IOException {
+        Program.Result result = run(key + "=" + value, "print-config");
+
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(WRONG_SETTINGS);
+        assertThat(result.output()).contains(key, "node.properties:1").doesNotContain("\tat ");
     }
 
     @Test

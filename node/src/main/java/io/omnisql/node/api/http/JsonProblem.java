@@ -2,6 +2,7 @@ package io.omnisql.node.api.http;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
@@ -18,14 +19,17 @@ public final class JsonProblem {
             case UnrecognizedPropertyException _ -> "the field \"" + path + "\" is unknown";
             case StreamConstraintsException _ ->
                 "the JSON of the body is nested too deeply, or has a number or a name that is too long";
+            case InputCoercionException _ -> wrongValue(path) + place(root);
             case StreamReadException _
             when root.getOriginalMessage().startsWith("Unexpected end-of-input") ->
                 "the body ends before its JSON is complete" + place(root);
             case StreamReadException _ -> "the body is not valid JSON" + place(root);
-            default ->
-                (path.isEmpty() ? "the body must be one JSON object" : '"' + path + "\" has a wrong type or value")
-                        + place(root);
+            default -> wrongValue(path) + place(root);
         };
+    }
+
+    private static String wrongValue(String path) {
+        return path.isEmpty() ? "the body must be one JSON object" : '"' + path + "\" has a wrong type or value";
     }
 
     private static String path(JacksonException failure) {

@@ -21,6 +21,7 @@ record Parameter(String text) {
             return new Parameter(
                     switch (in.currentToken()) {
                         case START_ARRAY, START_OBJECT -> structure(in);
+                        case VALUE_NUMBER_INT -> in.getNumberValue().toString();
                         case VALUE_NUMBER_FLOAT -> decimal(in.getDecimalValue());
                         default -> in.getString();
                     });

@@ -125,6 +125,23 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
         }
     }
 
+    /** Throws {@link IllegalArgumentException}, with its place, for a line whose expression has no value. It would count as missing. */
+    public static void checkExpressions(SmallRyeConfig config) {
+        for (SettingsFile file : of(config.getConfigSources()).toList()) {
+            for (SettingsFile.Line line : file.lines()) {
+                ConfigValue value = config.getConfigValue(withoutProfile(line.key()));
+                if (value.getValue() == null
+                        && line.value().contains("${")
+                        && line.value()
+                                .strip()
+                                .equals(String.valueOf(value.getRawValue()).strip())) {
+                    throw new IllegalArgumentException(file.place(line) + ": " + value.getName()
+                            + " has an expression without a value. Define it, or give it a default as in ${NAME:}");
+                }
+            }
+        }
+    }
+
     /** Where the files set the keys that this error names, such as {@code node.properties:4 sets omnisql.sql.port}. */
     public static List<String> places(SmallRyeConfig config, @Nullable String error) {
         return NAMED_KEY

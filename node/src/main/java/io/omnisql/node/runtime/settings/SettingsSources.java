@@ -70,8 +70,9 @@ public final class SettingsSources {
      * The settings of the last poll, as a node would read them at its start. Throws {@code ConfigValidationException} or
      * {@link IllegalArgumentException} if it would refuse them.
      */
-    NodeConfig mapped() {
+    public NodeConfig mapped() {
         SettingsFiles.check(sources);
+        SettingsFiles.checkExpressions(values());
         return builder()
                 .withConverter(Duration.class, CONVERTER_PRIORITY, new DurationConverter())
                 .withConverter(Path.class, CONVERTER_PRIORITY, new PathSetting())

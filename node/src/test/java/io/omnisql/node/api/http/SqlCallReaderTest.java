@@ -210,6 +210,21 @@ class SqlCallReaderTest {
     }
 
     @Test
+    void integerHasOneTextSoThatARetryIsTheSameRequest() throws RequestRefused {
+        assertThat(read("{\"sql\": \"x\", \"parameters\": [-0, 123456789012345678901234567890]}")
+                        .statements()
+                        .getFirst()
+                        .parameters())
+                .containsExactly("0", "123456789012345678901234567890");
+    }
+
+    @Test
+    void numberOutOfRangeIsNotCalledInvalidJson() {
+        assertThatThrownBy(() -> read("{\"sql\": \"x\", \"not_before\": 99999999999999999999}"))
+                .hasMessageContaining("\"not_before\" has a wrong");
+    }
+
+    @Test
     void arrayInAParameterIsOneTextAndNeedsNoMemoryForItsElements() throws RequestRefused {
         String rows = "[" + "{\"a\":1.10,\"parameters\":[null]},".repeat(10_000) + "1E+400]";
 
