@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The PostgreSQL servers that the sessions of this node can use now. Thread-safe. */
 public record Servers(Replication replication, PrimarySessions primary, Sockets sockets, Admission admission) {
-    /** The cluster for the router, without the sites that a request cannot use. */
+    /** The cluster for the planner, without the sites that a request cannot use. */
     public ClusterView view(Set<Site> excluded) {
         boolean hasTerm = term() != null && !excluded.contains(Site.LEADER);
         boolean hasStandby = replication.standby() != null && !excluded.contains(Site.STANDBY);
