@@ -282,7 +282,10 @@ final class RandomCode {
                 "INSERT INTO entry SELECT k, n FROM %s WHERE %s"
                         .formatted(any("account", "rate", "plain"), condition(key));
             case 4 -> "DELETE FROM %s WHERE k IN (%s, %s)".formatted(table, key, other);
-            case 5 -> "UPDATE %s SET k = %s WHERE k = %s".formatted(table, other, key);
+            // The order of the ids of two keys is that of a scan, so a moved entry gives its id up.
+            case 5 ->
+                "UPDATE %s SET k = %s%s WHERE k = %s"
+                        .formatted(table, other, table.equals("entry") ? ", id = 0" : "", key);
             case 6 ->
                 "INSERT INTO account VALUES (%s, 1), (%s, 2) ON CONFLICT (k) DO UPDATE SET n = account.n / 2"
                         .formatted(key, other);
