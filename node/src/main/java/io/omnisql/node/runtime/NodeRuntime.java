@@ -324,13 +324,7 @@ final class NodeRuntime implements AutoCloseable {
                 new ClusterSessions(replicator, built.sqlServer, transport, gateways, built.configuration::others);
         sessions.serveClients();
         new SessionsFile(sessions, built.postgres.files()).start(closing(new Periodic()));
-        var dispatcher = new CallDispatcher(built);
-        built.backups.ifPresent(backups -> backups.answerPeers(dispatcher));
-        prewarmer.answerPeers(dispatcher);
-        LimitCalls.answerPeers(dispatcher, built.postgres.limits());
-        replicator.damage().answerPeers(dispatcher);
-        sessions.answerPeers(dispatcher);
-        parts.console().answerPeers(dispatcher);
+        CallDispatcher dispatcher = dispatcher(built, prewarmer, sessions);
         components = built;
         transport.start(
                 cluster.directory(built.configuration.current()),
@@ -347,6 +341,17 @@ final class NodeRuntime implements AutoCloseable {
         if (!isInitialLeader(log.recovered())) {
             built.loop.setPriority(built.configuration.priority());
         }
+    }
+
+    private CallDispatcher dispatcher(Components built, Prewarmer prewarmer, ClusterSessions sessions) {
+        var dispatcher = new CallDispatcher(built);
+        built.backups.ifPresent(backups -> backups.answerPeers(dispatcher));
+        prewarmer.answerPeers(dispatcher);
+        LimitCalls.answerPeers(dispatcher, built.postgres.limits());
+        built.replicator.damage().answerPeers(dispatcher);
+        sessions.answerPeers(dispatcher);
+        parts.console().answerPeers(dispatcher);
+        return dispatcher;
     }
 
     /** Names each part that can have warnings. */

@@ -11,9 +11,7 @@ sealed interface Transaction {
     char status();
 
     /** The same without the target. */
-    default TransactionState state() {
-        return new TransactionState(status(), this instanceof Block block ? block.target.site() : null);
-    }
+    TransactionState state();
 
     /** No block is open. */
     record None() implements Transaction {
@@ -21,11 +19,26 @@ sealed interface Transaction {
         public char status() {
             return 'I';
         }
+
+        @Override
+        public TransactionState state() {
+            return new TransactionState(status(), null);
+        }
     }
 
     /** A block is open (status T) or has failed (status E) at this target. */
-    record Block(Target target, char status) implements Transaction {}
+    record Block(Target target, char status) implements Transaction {
+        @Override
+        public TransactionState state() {
+            return new TransactionState(status, target.site());
+        }
+    }
 
     /** A block has ended with its target, and the client has yet to roll it back. Its status is T until the client has got an error. */
-    record Lost(char status) implements Transaction {}
+    record Lost(char status) implements Transaction {
+        @Override
+        public TransactionState state() {
+            return new TransactionState(status, null);
+        }
+    }
 }

@@ -37,7 +37,7 @@ public final class CodeCaches {
         return memory.budget();
     }
 
-    /** @param place a {@link Site}, or at a gateway the member that runs the standby */
+    /** The cache of a database at a {@link Site}, or for a gateway at the member that runs the standby. */
     public CodeCache of(String database, Object place) {
         if (byName.size() >= CACHES_MAX) {
             byName.clear();
