@@ -23,6 +23,7 @@
     <module>libs/postgres</module>
     <module>libs/backup</module>
     <module>libs/testkit</module>
+    <module>libs/session</module>
     <module>client</module>
     <module>console</module>
     <module>node</module>

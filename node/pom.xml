@@ -30,6 +30,11 @@
     </dependency>
     <dependency>
       <groupId>io.omnisql</groupId>
+      <artifactId>omnisql-session</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.omnisql</groupId>
       <artifactId>omnisql-backup</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -157,6 +162,13 @@
         <dependency>
           <groupId>io.omnisql</groupId>
           <artifactId>omnisql-backup</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.omnisql</groupId>
+          <artifactId>omnisql-session</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

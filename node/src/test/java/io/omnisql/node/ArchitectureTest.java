@@ -1,5 +1,7 @@
 package io.omnisql.node;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -28,7 +30,6 @@ class ArchitectureTest {
             "migration",
             "upgrade",
             "gateway",
-            "session",
             "api",
             "runtime");
 
@@ -81,7 +82,12 @@ class ArchitectureTest {
     static final ArchRule GATEWAY = usesOnlyEarlierParts("gateway");
 
     @ArchTest
-    static final ArchRule SESSION = usesOnlyEarlierParts("session");
+    static final ArchRule PARTS_BELOW_THE_API_ONLY_SERVE_SESSIONS = noClasses()
+            .that()
+            .resideOutsideOfPackages(ROOT, ROOT + ".api..", ROOT + ".runtime")
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.omnisql.session..")
+                    .and(resideOutsideOfPackage("io.omnisql.session.cluster")));
 
     @ArchTest
     static final ArchRule API = usesOnlyEarlierParts("api");
@@ -102,14 +108,6 @@ class ArchitectureTest {
     static final ArchRule RULES_OF_REPLICATION_HAVE_NO_THREAD_CLOCK_OR_SOCKET = noClasses()
             .that()
             .resideInAnyPackage(ROOT + ".replication.role", ROOT + ".replication.decided")
-            .should()
-            .dependOnClassesThat()
-            .haveNameMatching(THREAD_CLOCK_OR_SOCKET);
-
-    @ArchTest
-    static final ArchRule RULES_OF_REQUESTS_HAVE_NO_THREAD_CLOCK_OR_SOCKET = noClasses()
-            .that()
-            .resideInAPackage(ROOT + ".session.plan")
             .should()
             .dependOnClassesThat()
             .haveNameMatching(THREAD_CLOCK_OR_SOCKET);

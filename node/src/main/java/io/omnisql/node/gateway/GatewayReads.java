@@ -3,18 +3,18 @@ package io.omnisql.node.gateway;
 import io.omnisql.node.gateway.GatewayMessages.Await;
 import io.omnisql.node.gateway.GatewayMessages.Offer;
 import io.omnisql.node.gateway.GatewayMessages.Shown;
-import io.omnisql.node.replication.Primary;
-import io.omnisql.node.replication.Replication;
-import io.omnisql.node.replication.Standby;
-import io.omnisql.node.replication.reads.ReadGrant;
-import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.session.cluster.Primary;
+import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.cluster.Standby;
+import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.ReadRequest;
 import io.omnisql.postgres.login.ReadLevel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A member's side of {@link ReadServers}: it tells gateways what its PostgreSQL shows. Thread-safe. */
+/** A member's side of {@link MemberServers}: it tells gateways what its PostgreSQL shows. Thread-safe. */
 record GatewayReads(Replication replication) {
     Offer offer(boolean takesReads) {
         Standby standby = replication.standby();

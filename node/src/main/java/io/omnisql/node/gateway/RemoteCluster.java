@@ -1,5 +1,6 @@
 package io.omnisql.node.gateway;
 
+import io.omnisql.session.cluster.ReadServers;
 import io.omnisql.admin.SessionList;
 import io.omnisql.admin.SessionQuery;
 import io.omnisql.base.time.ClusterTime;
@@ -13,14 +14,14 @@ import io.omnisql.node.gateway.GatewayMessages.Load;
 import io.omnisql.node.gateway.GatewayMessages.Report;
 import io.omnisql.node.gateway.GatewayMessages.Shown;
 import io.omnisql.node.gateway.MemberReports.Belief;
-import io.omnisql.node.replication.FailureCauses;
-import io.omnisql.node.replication.Primary;
-import io.omnisql.node.replication.Replication;
-import io.omnisql.node.replication.Standby;
-import io.omnisql.node.replication.Term;
-import io.omnisql.node.replication.WatchedWrite;
-import io.omnisql.node.replication.reads.ReadGrant;
-import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.session.cluster.FailureCauses;
+import io.omnisql.session.cluster.Primary;
+import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.cluster.Standby;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.cluster.WatchedWrite;
+import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.postgres.protocol.SqlError;
@@ -77,7 +78,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
     private final GatewayDialler dialler;
     private final MemberLinks links;
     private final LostWrites writes;
-    private final ReadServers readServers = new ReadServers(this::ask, System::nanoTime);
+    private final MemberServers readServers = new MemberServers(this::ask, System::nanoTime);
     private final Semaphore cancels = new Semaphore(CANCELS_MAX);
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Belief belief;
@@ -134,7 +135,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
         return connected().size();
     }
 
-    /** The servers among which it spreads reads. */
+    @Override
     public ReadServers readServers() {
         return readServers;
     }
@@ -319,7 +320,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
                 : line.openSession();
     }
 
-    /** The leader or {@link ReadServers} provides the read level, so only the index needs a wait: the term that is known then has it. */
+    /** The leader or {@link MemberServers} provides the read level, so only the index needs a wait: the term that is known then has it. */
     @Override
     public CompletionStage<ReadGrant> awaitRead(ReadRequest request) {
         long index = appliedIndex();

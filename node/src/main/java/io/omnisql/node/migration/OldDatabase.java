@@ -126,7 +126,7 @@ final class OldDatabase implements AutoCloseable {
 
     private void removeOldEngine() throws IOException {
         if (!session.execute("SELECT FROM omnisql.keys LIMIT 1").isEmpty()) {
-            run("/io/omnisql/node/session/idempotency/idempotency-keys.sql");
+            run("/io/omnisql/session/idempotency/idempotency-keys.sql");
             run("keep-idempotency-keys.sql");
             OldResults.copy(session);
         }

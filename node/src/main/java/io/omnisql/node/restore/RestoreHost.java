@@ -1,6 +1,6 @@
 package io.omnisql.node.restore;
 
-import io.omnisql.node.replication.Replication;
+import io.omnisql.session.cluster.Replication;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.Closeable;
 import java.io.IOException;

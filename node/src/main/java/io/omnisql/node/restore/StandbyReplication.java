@@ -1,14 +1,14 @@
 package io.omnisql.node.restore;
 
 import io.omnisql.node.postgres.guard.TemporaryFileGuard;
-import io.omnisql.node.replication.FailureCauses;
-import io.omnisql.node.replication.Primary;
-import io.omnisql.node.replication.Replication;
-import io.omnisql.node.replication.Standby;
-import io.omnisql.node.replication.Term;
-import io.omnisql.node.replication.WatchedWrite;
-import io.omnisql.node.replication.reads.ReadGrant;
-import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.session.cluster.FailureCauses;
+import io.omnisql.session.cluster.Primary;
+import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.cluster.Standby;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.cluster.WatchedWrite;
+import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.postgres.login.ReadLevel;

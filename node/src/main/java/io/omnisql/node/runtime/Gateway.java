@@ -8,7 +8,7 @@ import io.omnisql.node.api.http.SqlService;
 import io.omnisql.node.cluster.transport.GatewayDialler;
 import io.omnisql.node.gateway.RemoteCluster;
 import io.omnisql.node.runtime.settings.GatewaySettings;
-import io.omnisql.node.session.PgServer;
+import io.omnisql.session.PgServer;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.server.ClientLog;

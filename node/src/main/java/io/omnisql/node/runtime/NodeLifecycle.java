@@ -15,7 +15,7 @@ import io.omnisql.node.restore.ClusterRestore;
 import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.recovery.RecoveryOrder;
 import io.omnisql.node.runtime.settings.ClusterSettings;
-import io.omnisql.node.session.PgServer;
+import io.omnisql.session.PgServer;
 import io.omnisql.node.upgrade.Installation;
 import io.omnisql.node.upgrade.UpgradeFile;
 import io.omnisql.omnipaxos.InvariantViolation;

@@ -1,7 +1,7 @@
 package io.omnisql.node.upgrade;
 
 import io.omnisql.node.log.replica.DurableLog;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.DecidedWal;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.wal.RowListener;

@@ -2,7 +2,7 @@ package io.omnisql.node.upgrade;
 
 import io.omnisql.node.backup.Backups;
 import io.omnisql.node.log.replica.DurableLog;
-import io.omnisql.node.replication.ClientSessions;
+import io.omnisql.session.cluster.ClientSessions;
 import io.omnisql.node.replication.engine.Replicator;
 import io.omnisql.omnipaxos.Status;
 import io.omnisql.postgres.server.PgUpgrade;

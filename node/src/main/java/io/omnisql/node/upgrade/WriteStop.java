@@ -4,7 +4,7 @@ import io.omnisql.backup.leader.Refusal;
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.backup.BackupRequest;
 import io.omnisql.node.backup.Backups;
-import io.omnisql.node.replication.Primary;
+import io.omnisql.session.cluster.Primary;
 import io.omnisql.postgres.jdbc.JdbcSession;
 import io.omnisql.postgres.server.Names;
 import java.io.IOException;

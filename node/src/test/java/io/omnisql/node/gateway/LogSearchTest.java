@@ -7,7 +7,7 @@ import io.omnisql.node.gateway.GatewayMessages.Bookmark;
 import io.omnisql.node.gateway.GatewayMessages.Commit;
 import io.omnisql.node.gateway.GatewayMessages.Found;
 import io.omnisql.node.gateway.GatewayMessages.Search;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogBuilder;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogEntryCodec;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.node.gateway.GatewayMessages.Bookmark;
 import io.omnisql.node.gateway.GatewayMessages.Search;
 import io.omnisql.node.gateway.Searches.Age;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.NodeId;
 import java.util.List;

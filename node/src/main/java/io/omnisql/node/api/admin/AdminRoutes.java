@@ -23,7 +23,7 @@ import io.omnisql.node.api.http.JsonProblem;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.membership.MembershipAdmin;
 import io.omnisql.node.cluster.membership.Reply;
-import io.omnisql.node.session.login.HttpConnections;
+import io.omnisql.node.api.connections.HttpConnections;
 import io.omnisql.node.upgrade.UpgradeAdmin;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.vertx.core.Context;

@@ -3,7 +3,7 @@ package io.omnisql.node.api.admin;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.omnisql.node.session.PgServer;
+import io.omnisql.session.PgServer;
 
 /** The metrics of the backends that a member's or a gateway's clients share. */
 final class BackendMetrics {

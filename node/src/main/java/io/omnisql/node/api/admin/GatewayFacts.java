@@ -3,7 +3,7 @@ package io.omnisql.node.api.admin;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.omnisql.node.gateway.RemoteCluster;
-import io.omnisql.node.session.PgServer;
+import io.omnisql.session.PgServer;
 import java.util.Map;
 
 /** The sources of a gateway's health and metrics. */

@@ -7,7 +7,7 @@ import io.omnisql.node.gateway.GatewayService;
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.replication.engine.Replicator;
-import io.omnisql.node.session.PgServer;
+import io.omnisql.session.PgServer;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.omnisql.node.api.client;
 
-import io.omnisql.node.session.LocalSession;
-import io.omnisql.node.session.PgServer;
-import io.omnisql.node.session.wire.Link;
+import io.omnisql.session.LocalSession;
+import io.omnisql.session.PgServer;
+import io.omnisql.session.wire.Link;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.protocol.ErrorFields;

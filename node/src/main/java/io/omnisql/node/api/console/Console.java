@@ -15,7 +15,7 @@ import io.omnisql.node.api.insights.InsightsRequest;
 import io.omnisql.node.api.insights.PlanRequest;
 import io.omnisql.node.api.shards.ShardReport;
 import io.omnisql.node.cluster.membership.Reply;
-import io.omnisql.node.session.memory.MemoryBudget;
+import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.server.Names;
 import io.vertx.core.http.HttpServerRequest;

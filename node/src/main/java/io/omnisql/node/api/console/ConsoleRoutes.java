@@ -13,7 +13,7 @@ import io.omnisql.node.cluster.transport.CallDispatcher;
 import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
-import io.omnisql.node.session.login.HttpConnections;
+import io.omnisql.node.api.connections.HttpConnections;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpHeaders;

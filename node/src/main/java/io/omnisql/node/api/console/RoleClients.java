@@ -7,7 +7,7 @@ import io.omnisql.node.api.client.TransactionEnd;
 import io.omnisql.node.api.http.ClientPool;
 import io.omnisql.node.api.http.Login;
 import io.omnisql.node.cluster.membership.Json;
-import io.omnisql.node.session.PgServer;
+import io.omnisql.session.PgServer;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.ErrorFields;

@@ -8,7 +8,7 @@ import io.omnisql.node.api.client.SqlWithParameters;
 import io.omnisql.node.api.http.ClientPool;
 import io.omnisql.node.api.http.Login;
 import io.omnisql.node.cluster.membership.Json;
-import io.omnisql.node.replication.Replication;
+import io.omnisql.session.cluster.Replication;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.server.Names;

@@ -2,7 +2,7 @@ package io.omnisql.node.api.http;
 
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.TransactionEnd;
-import io.omnisql.node.session.PgServer;
+import io.omnisql.session.PgServer;
 import io.omnisql.postgres.client.PostgresError;
 import java.time.Duration;
 import java.util.ArrayDeque;

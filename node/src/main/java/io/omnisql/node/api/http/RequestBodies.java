@@ -1,6 +1,6 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.node.session.memory.MemoryBudget;
+import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.postgres.protocol.SqlState;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;

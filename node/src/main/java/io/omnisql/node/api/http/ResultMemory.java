@@ -1,6 +1,6 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.node.session.memory.MemoryBudget;
+import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
 

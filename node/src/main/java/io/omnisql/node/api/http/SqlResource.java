@@ -1,6 +1,6 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.node.session.login.HttpConnections;
+import io.omnisql.node.api.connections.HttpConnections;
 import io.omnisql.postgres.protocol.SqlState;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.core.http.HttpServerRequest;

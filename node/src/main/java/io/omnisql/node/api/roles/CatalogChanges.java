@@ -5,7 +5,7 @@ import io.omnisql.admin.RoleRequest;
 import io.omnisql.admin.SchemaRequest;
 import io.omnisql.admin.SuperuserRequest;
 import io.omnisql.node.cluster.membership.Reply;
-import io.omnisql.node.session.PgServer;
+import io.omnisql.session.PgServer;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;

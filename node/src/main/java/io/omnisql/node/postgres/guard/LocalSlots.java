@@ -1,5 +1,6 @@
 package io.omnisql.node.postgres.guard;
 
+import io.omnisql.session.cluster.Replication;
 import io.omnisql.base.health.Warning;
 import io.omnisql.postgres.jdbc.Queries;
 import io.omnisql.postgres.protocol.SqlError;
@@ -19,12 +20,6 @@ import org.jboss.logging.Logger;
  * handovers. There is one instance for each run of a primary. Thread-safe.
  */
 public final class LocalSlots {
-    /** Ends the session of a client that asks for such a slot. */
-    public static final SqlError REFUSAL = SqlError.withHint(
-            SqlState.FEATURE_NOT_SUPPORTED,
-            "terminating connection: a physical replication slot, or one with two_phase, would not survive a change of the leader",
-            "Use a temporary slot, or a logical one without two_phase.");
-
     private static final Logger LOG = Logger.getLogger(LocalSlots.class);
 
     private static final Warning WARNING = new Warning(
@@ -81,7 +76,7 @@ public final class LocalSlots {
         }
         if (refusedNanos - sinceNanos > 0) {
             refresh();
-            throw new SqlFailure(REFUSAL);
+            throw new SqlFailure(Replication.LOCAL_SLOT);
         }
     }
 

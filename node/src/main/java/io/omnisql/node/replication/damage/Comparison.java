@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.decided;
 
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.omnipaxos.NodeId;
 import java.nio.ByteBuffer;
 

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.decided;
 
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.node.replication.wal.WalEnd;
 import java.util.List;

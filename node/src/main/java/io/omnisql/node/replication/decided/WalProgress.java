@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.decided;
 
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.omnipaxos.Entry;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

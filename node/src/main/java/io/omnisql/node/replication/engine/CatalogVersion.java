@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.replication.Replication;
+import io.omnisql.session.cluster.Replication;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;

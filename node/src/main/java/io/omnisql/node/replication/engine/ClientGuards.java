@@ -4,7 +4,7 @@ import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.postgres.guard.ReplayGuard;
 import io.omnisql.node.postgres.guard.TemporaryFileGuard;
-import io.omnisql.node.replication.FailureCauses;
+import io.omnisql.session.cluster.FailureCauses;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.postgres.server.CrashReport;
 import io.omnisql.postgres.server.PostgresServer;

@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Blocking;
-import io.omnisql.node.replication.ClientSessions;
-import io.omnisql.node.replication.Primary;
+import io.omnisql.session.cluster.ClientSessions;
+import io.omnisql.session.cluster.Primary;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import io.omnisql.node.replication.role.Copy;

@@ -3,7 +3,7 @@ package io.omnisql.node.replication.engine;
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.log.replica.ReplicaLoop;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.reads.SteadyClock;
 import io.omnisql.node.replication.role.Confirmations;
 import io.omnisql.node.replication.role.LeaderLease;

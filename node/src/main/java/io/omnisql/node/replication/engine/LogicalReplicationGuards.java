@@ -5,7 +5,7 @@ import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.health.Warning;
 import io.omnisql.node.postgres.guard.SubscriptionGuard;
 import io.omnisql.node.postgres.guard.WorkerGuard;
-import io.omnisql.node.replication.Primary;
+import io.omnisql.session.cluster.Primary;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import io.omnisql.node.replication.slots.LogicalSlots;
 import io.omnisql.postgres.server.PostgresServer;

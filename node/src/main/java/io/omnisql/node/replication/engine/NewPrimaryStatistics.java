@@ -2,7 +2,7 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.postgres.guard.StatisticsRefresh;
-import io.omnisql.node.replication.Primary;
+import io.omnisql.session.cluster.Primary;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;

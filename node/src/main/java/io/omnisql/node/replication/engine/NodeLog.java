@@ -2,7 +2,7 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.log.replica.ReplicaLoop;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.BaseCandidates;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogEntryCodec;

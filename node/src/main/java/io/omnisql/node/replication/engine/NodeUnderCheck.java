@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.replication.Standby;
+import io.omnisql.session.cluster.Standby;
 import io.omnisql.node.replication.damage.CheckedNode;
 import io.omnisql.node.replication.decided.WalCursor;
 import io.omnisql.node.replication.decided.WalProgress;

@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.health.Warning;
-import io.omnisql.node.replication.Primary;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Primary;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.reads.LeaderContact;
 import io.omnisql.node.replication.role.Fitness;
 import io.omnisql.node.replication.role.LeaderComparison;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.replication.Primary;
+import io.omnisql.session.cluster.Primary;
 import io.omnisql.node.replication.damage.DamageChecks;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.replication.Primary;
+import io.omnisql.session.cluster.Primary;
 import io.omnisql.postgres.server.PostgresServer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -2,8 +2,8 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.log.replica.AppliedIndex;
 import io.omnisql.node.replication.primary.RunningPrimary;
-import io.omnisql.node.replication.reads.ReadGrant;
-import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.ReadRequest;
 import io.omnisql.node.replication.reads.Reads;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlError;

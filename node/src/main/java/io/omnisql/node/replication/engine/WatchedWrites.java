@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.replication.Term;
-import io.omnisql.node.replication.WatchedWrite;
-import io.omnisql.node.replication.WatchedWrite.Outcome;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.cluster.WatchedWrite;
+import io.omnisql.session.cluster.WatchedWrite.Outcome;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

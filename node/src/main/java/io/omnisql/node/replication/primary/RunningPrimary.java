@@ -2,9 +2,9 @@ package io.omnisql.node.replication.primary;
 
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.node.replication.Primary;
-import io.omnisql.node.replication.Term;
-import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.session.cluster.Primary;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.role.LeaderLease;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.node.replication.wal.Lsn;
 import java.io.IOException;
 import java.time.Duration;

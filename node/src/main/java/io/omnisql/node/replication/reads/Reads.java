@@ -1,5 +1,7 @@
 package io.omnisql.node.replication.reads;
 
+import io.omnisql.session.cluster.ReadRequest;
+import io.omnisql.session.cluster.ReadGrant;
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.cluster.transport.PeerCalls;

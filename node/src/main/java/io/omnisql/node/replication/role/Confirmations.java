@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.role;
 
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Output.ReadOutcome;
 import io.omnisql.omnipaxos.Status;

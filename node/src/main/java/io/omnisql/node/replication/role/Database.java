@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.role;
 
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.wal.WalEnd;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.NodeId;
@@ -87,7 +87,7 @@ public interface Database {
      */
     void stream(Ballot ballot, long epoch, long from) throws IOException;
 
-    /** See {@link io.omnisql.node.replication.Primary#barrier}. */
+    /** See {@link io.omnisql.session.cluster.Primary#barrier}. */
     CompletableFuture<Void> barrier();
 
     /** Lets clients use the primary. */

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.role;
 
 import io.omnisql.node.replication.Activity;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.slots;
 
-import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.postgres.jdbc.Queries;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.slots;
 
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.postgres.jdbc.JdbcSession;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.wal;
 
-import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.postgres.server.Internals;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

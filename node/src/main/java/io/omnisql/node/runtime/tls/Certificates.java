@@ -2,7 +2,7 @@ package io.omnisql.node.runtime.tls;
 
 import io.omnisql.base.health.Warning;
 import io.omnisql.node.runtime.settings.NodeConfig;
-import io.omnisql.node.session.Encryption;
+import io.omnisql.session.Encryption;
 import io.quarkus.tls.CertificateUpdatedEvent;
 import io.quarkus.tls.TlsConfiguration;
 import io.quarkus.tls.TlsConfigurationRegistry;

@@ -3,7 +3,7 @@ package io.omnisql.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.session.memory.MemoryBudget;
+import io.omnisql.session.memory.MemoryBudget;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;

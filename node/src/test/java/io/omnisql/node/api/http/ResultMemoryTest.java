@@ -2,7 +2,7 @@ package io.omnisql.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.session.memory.MemoryBudget;
+import io.omnisql.session.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
 class ResultMemoryTest {

@@ -3,7 +3,7 @@ package io.omnisql.node.replication.damage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.damage.Question.Availability;
 import io.omnisql.node.replication.damage.Question.Condition;
 import io.omnisql.node.replication.decided.LogPoint;

@@ -5,7 +5,7 @@ import static io.omnisql.node.replication.decided.LogBuilder.START;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.simulation.WalWriter;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.omnipaxos.Configuration;

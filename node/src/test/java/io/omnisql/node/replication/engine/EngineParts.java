@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.replication.Term;
-import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.omnipaxos.NodeId;

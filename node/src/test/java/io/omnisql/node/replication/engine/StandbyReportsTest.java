@@ -2,7 +2,7 @@ package io.omnisql.node.replication.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.engine.StandbyReports.Report;
 import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.node.replication.role.Fitness;

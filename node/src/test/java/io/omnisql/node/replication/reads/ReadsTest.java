@@ -1,5 +1,7 @@
 package io.omnisql.node.replication.reads;
 
+import io.omnisql.session.cluster.ReadRequest;
+import io.omnisql.session.cluster.ReadGrant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

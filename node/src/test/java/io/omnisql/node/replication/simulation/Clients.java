@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.simulation;
 
-import io.omnisql.node.replication.Term;
-import io.omnisql.node.replication.WatchedWrite.Outcome;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.cluster.WatchedWrite.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

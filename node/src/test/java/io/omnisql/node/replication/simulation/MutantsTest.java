@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.simulation;
 
-import io.omnisql.node.Mutant;
+import io.omnisql.testkit.Mutant;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -2,7 +2,7 @@ package io.omnisql.node.replication.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.role.LeaderLease;
 import io.omnisql.node.replication.role.Step;
 import io.omnisql.omnipaxos.NodeId;

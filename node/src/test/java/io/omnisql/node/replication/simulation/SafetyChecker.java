@@ -2,8 +2,8 @@ package io.omnisql.node.replication.simulation;
 
 import com.google.errorprone.annotations.FormatMethod;
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.node.replication.Term;
-import io.omnisql.node.replication.WatchedWrite.Outcome;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.cluster.WatchedWrite.Outcome;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.decided.WalProgress;

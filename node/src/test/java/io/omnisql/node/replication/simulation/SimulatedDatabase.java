@@ -3,7 +3,7 @@ package io.omnisql.node.replication.simulation;
 import static io.omnisql.node.replication.simulation.SafetyChecker.check;
 
 import io.omnisql.node.cluster.transport.Identity;
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.decided.WalProgress;

@@ -2,7 +2,7 @@ package io.omnisql.node.replication.simulation;
 
 import static io.omnisql.node.replication.simulation.SafetyChecker.check;
 
-import io.omnisql.node.replication.Term;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.role.Confirmations;
 import io.omnisql.node.replication.role.LeaderLease;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.simulation;
 
-import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.node.replication.wal.Lsn;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.simulation;
 
-import io.omnisql.node.replication.Term;
-import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.cluster.WatchedWrite;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a client's write. All attempts of a write have the same number. */

@@ -1,6 +1,6 @@
 package io.omnisql.node.cluster.campaign.feature;
 
-import io.omnisql.node.session.GreedyClients;
+import io.omnisql.session.GreedyClients;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;

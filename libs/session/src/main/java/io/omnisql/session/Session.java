@@ -1,0 +1,703 @@
+package io.omnisql.session;
+
+import io.omnisql.session.memory.MemoryBudget;
+import io.omnisql.session.plan.ClusterView;
+import io.omnisql.session.plan.EffectiveSettings;
+import io.omnisql.session.plan.Site;
+import io.omnisql.session.replay.BlockJournal;
+import io.omnisql.session.request.Errors;
+import io.omnisql.session.request.Message;
+import io.omnisql.session.request.PlainRequest;
+import io.omnisql.session.request.PreparedStatements;
+import io.omnisql.session.request.Request;
+import io.omnisql.session.request.RequestMemory;
+import io.omnisql.session.request.RequestReader;
+import io.omnisql.session.server.Target;
+import io.omnisql.session.sharing.BackendPools;
+import io.omnisql.session.sharing.Borrower;
+import io.omnisql.session.state.ActivityText;
+import io.omnisql.session.state.LastStatement;
+import io.omnisql.session.state.SessionState;
+import io.omnisql.session.state.Targets;
+import io.omnisql.session.wire.Link;
+import io.omnisql.session.wire.SocketLink;
+import io.omnisql.session.wire.Stages;
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.login.Startup;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.postgres.sql.Pin;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.SocketAddress;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The session of one authenticated client. It runs one request at a time, and is the only place that pauses input. Every event passes
+ * through {@link #handle}. Event loop only.
+ */
+final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder {
+    private static final Logger LOG = Logger.getLogger(Session.class);
+
+    /** A new session waits this long for a server, and as long for each server's answer. */
+    private static final Duration OPENING_MAX = Duration.ofSeconds(10);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+
+    /** A client that pauses so long within a request may be waiting for its effects. The retransmission of a lost packet is faster. */
+    private static final Duration PAUSE_MAX = Duration.ofMillis(500);
+
+    /** The memory of a session's own objects, and of its connection. */
+    private static final int OWN_BYTES = 6 << 10;
+
+    private static final long NO_TIMER = -1;
+    private static final Buffer IS_SUPERUSER = BackendMessage.parameterStatus("is_superuser", "on");
+
+    /** PostgreSQL ignores these messages outside a request: the rest of a failed COPY or of a large message, and Flush. */
+    private static final String IGNORED = "dcfH" + Message.CONTINUATION;
+
+    private sealed interface State {}
+
+    /** The first target is being opened. */
+    private record Opening() implements State {}
+
+    /** The session waits for a request. */
+    private record Ready(Transaction transaction) implements State {}
+
+    /** A request is on the thin path. Its bytes are still unread. */
+    private record Passing(ThinRequest request) implements State {}
+
+    /** A request is being answered. If the node has added the Sync, the client expects no ReadyForQuery. */
+    private record Busy(Execution execution, boolean isSyncOwn) implements State {}
+
+    /** The session is idle, and the node asks its backend whether it can be given up. */
+    private record Surveying() implements State {}
+
+    /** The node has reported an error, and ignores messages up to the next Sync. */
+    private record Skipping(Transaction transaction) implements State {}
+
+    private record Closed() implements State {}
+
+    private final Shared shared;
+    private final Context loop;
+    private final Link client;
+    private final Startup startup;
+    private final boolean isLocal;
+    private final MemoryBudget.Account memory;
+    private final RequestMemory requestMemory;
+    private final MemoryWait memoryWait;
+    private final SessionState state;
+    private final BlockJournal journal;
+    private final BlockWatch blockWatch;
+    private final RequestReader reader;
+    private final ClientOutput output;
+    private final Targets targets;
+    private final SessionFacts facts;
+    private final Borrower borrower;
+    private final LastStatement lastStatement;
+    private final ActivityText activityText;
+    private final long connectedMillis = System.currentTimeMillis();
+    private State current = new Opening();
+    private boolean isHandling;
+    private boolean isClientGone;
+    private boolean refusesDumps;
+    private long pauseTimer = NO_TIMER;
+    private long idleTimer = NO_TIMER;
+    private int announcedProcessId;
+    private @Nullable Pin countedPin;
+    private Runnable uncountPin = () -> {};
+
+    /** @param isLocal whether the client is a part of this process, which a drain does not affect */
+    Session(Shared shared, Context loop, Link client, Startup startup, boolean isLocal) {
+        this.shared = shared;
+        this.loop = loop;
+        this.client = client;
+        this.startup = startup;
+        this.isLocal = isLocal;
+        this.memory = shared.memory().open(this);
+        this.requestMemory = new RequestMemory(memory, isLocal);
+        this.memoryWait = new MemoryWait(loop, memory, () -> handle(requestMemory::stopWaiting));
+        var statements = new PreparedStatements(memory);
+        this.state = new SessionState(statements, shared.defaults(), shared.code());
+        this.journal = new BlockJournal(statements, memory);
+        this.blockWatch = new BlockWatch(shared.replication());
+        this.reader = new RequestReader(statements, requestMemory, shared.defaults());
+        this.output = new ClientOutput(client, state, shared.replication());
+        this.targets = new Targets(loop, shared.servers(), this, startup.parameters());
+        this.facts = new SessionFacts(state, targets.placement(), journal, isLocal);
+        BackendPools pools = isLocal || targets.isSuperuser() ? null : shared.pools();
+        this.borrower = new Borrower(targets, state, pools, () -> loop.runOnContext(_ -> handle(this::survey)));
+        this.lastStatement = new LastStatement(statements);
+        this.activityText = new ActivityText(
+                loop,
+                targets,
+                state,
+                lastStatement,
+                shared.replication(),
+                () -> Preparation.callLimit(state.settings()));
+    }
+
+    Startup startup() {
+        return startup;
+    }
+
+    Shared shared() {
+        return shared;
+    }
+
+    Context loop() {
+        return loop;
+    }
+
+    SessionState state() {
+        return state;
+    }
+
+    SessionFacts facts() {
+        return facts;
+    }
+
+    BlockJournal journal() {
+        return journal;
+    }
+
+    BlockWatch blockWatch() {
+        return blockWatch;
+    }
+
+    ClientOutput output() {
+        return output;
+    }
+
+    Targets targets() {
+        return targets;
+    }
+
+    Borrower borrower() {
+        return borrower;
+    }
+
+    boolean isLocal() {
+        return isLocal;
+    }
+
+    LastStatement lastStatement() {
+        return lastStatement;
+    }
+
+    long connectedMillis() {
+        return connectedMillis;
+    }
+
+    /** The client's end of the connection; null for a client within this process. */
+    @Nullable
+    SocketAddress remote() {
+        return client instanceof SocketLink link ? link.remote() : null;
+    }
+
+    /** The state in the words of pg_stat_activity; null before the session is open, and after its end. */
+    @Nullable
+    String activity() {
+        return switch (current) {
+            case Opening _, Closed _ -> null;
+            case Passing _, Busy _, Skipping _ -> "active";
+            case Surveying _ -> "idle";
+            case Ready(Transaction transaction) ->
+                switch (transaction.status()) {
+                    case 'I' -> "idle";
+                    case 'T' -> "idle in transaction";
+                    default -> "idle in transaction (aborted)";
+                };
+        };
+    }
+
+    /** The session will end if its client turns out to be pg_dump. */
+    void refuseDumps() {
+        refusesDumps = true;
+    }
+
+    /** Opens the first target and greets the client, or ends the session with the reason. */
+    void open(Buffer earlyInput) {
+        client.listen(this);
+        reader.add(earlyInput);
+        handle(() -> open(System.nanoTime() + OPENING_MAX.toNanos(), EnumSet.noneOf(Site.class)));
+    }
+
+    /** Without a leader the session starts at the standby, because its role may have the level local or it may change to it. */
+    private void open(long deadlineNanos, Set<Site> unreachable) {
+        ClusterView cluster = shared.servers().view(unreachable);
+        boolean prefersLeader = startup.settings().readLevel() == ReadLevel.LEADER || cluster.own() == null;
+        Site site = cluster.hasLeader() && prefersLeader ? Site.LEADER : cluster.own();
+        if (!(current instanceof Opening)) {
+            return;
+        }
+        if (site == null && System.nanoTime() - deadlineNanos > 0) {
+            end(Errors.NO_POSTGRES);
+        } else if (site == null) {
+            long _ = Stages.schedule(
+                    loop, RETRY_INTERVAL, () -> handle(() -> open(deadlineNanos, EnumSet.noneOf(Site.class))));
+        } else {
+            var _ = borrower.logIn(
+                            site,
+                            output.keepalives().question(),
+                            startup.settings().timeout(),
+                            OPENING_MAX)
+                    .onComplete(opened -> handle(() -> {
+                        if (opened.succeeded()) {
+                            greet(opened.result());
+                        } else if (opened.cause() instanceof SqlFailure refused) {
+                            end(refused.error());
+                        } else {
+                            unreachable.add(site);
+                            open(deadlineNanos, unreachable);
+                        }
+                    }));
+        }
+    }
+
+    private void greet(Targets.Opened first) {
+        if (shared.registry().isInReserve(this) && !SessionState.reports(first).contains(IS_SUPERUSER)) {
+            throw new SqlFailure(Errors.TOO_MANY_CLIENTS);
+        }
+        state.start(first);
+        output.keepalives().start(first.settings());
+        announcedProcessId = borrower.announcedProcessId(first.target());
+        CancelKey key = shared.registry().issueKey(this, announcedProcessId);
+        output.add(BackendMessage.AUTHENTICATION_OK);
+        for (Buffer message : SessionState.reports(first)) {
+            if (message.getByte(0) == 'S') {
+                output.report(message);
+            } else {
+                output.add(message);
+            }
+        }
+        output.add(key.announcement());
+        becomeReady(Transaction.NONE, true);
+    }
+
+    @Override
+    public void handle(Runnable event) {
+        if (current instanceof Closed) {
+            return;
+        }
+        boolean isOutermost = !isHandling;
+        isHandling = true;
+        try {
+            leaveThinPath();
+            event.run();
+            if (isOutermost) {
+                advance();
+            }
+        } catch (SqlFailure e) {
+            end(e.error());
+        } catch (RuntimeException e) {
+            LOG.error("Closing a client's session after an internal error", e);
+            end(Errors.INTERNAL);
+        } finally {
+            isHandling = !isOutermost;
+        }
+    }
+
+    /** Takes as many requests as possible, sends the answers, and sets the back pressure in both directions. */
+    private void advance() {
+        while (!endIfDue() && takesInput()) {
+            if (!isClientGone && enterThinPath()) {
+                continue;
+            }
+            requestMemory.setIdle(isIdle(current) && !isClientGone);
+            Request request = reader.next(state.dialect());
+            if (request != null) {
+                memoryWait.stop();
+                take(request);
+            } else if (isClientGone) {
+                close();
+            } else {
+                break;
+            }
+        }
+        if (current instanceof Closed) {
+            return;
+        }
+        if (!(current instanceof Busy busy) || busy.execution.isRunning() || output.isOverfull()) {
+            output.flush();
+        }
+        targets.setPaused(client.isFull());
+        client.setPaused(requestMemory.isWaiting() || (!takesInput() && reader.isFull()));
+        accountForMemory();
+        if (pauseTimer == NO_TIMER && reader.isBetweenMessages()) {
+            pauseTimer = Stages.schedule(loop, PAUSE_MAX, () -> handle(this::clientPaused));
+        }
+        if (isIdle(current)) {
+            borrower.offer();
+        }
+    }
+
+    private void accountForMemory() {
+        if (requestMemory.isWaiting()) {
+            memoryWait.start(state.settings().timeout());
+        } else {
+            memoryWait.stop();
+        }
+        long ofRequests = reader.heapBytes()
+                + targets.heldBytes()
+                + (current instanceof Busy busy ? busy.execution.heapBytes() : 0);
+        long ofAnswers = output.size() + client.heldBytes();
+        memory.report(
+                OWN_BYTES + state.heapBytes() + journal.heapBytes() + requestMemory.uncovered(ofRequests) + ofAnswers);
+    }
+
+    @Override
+    public void granted() {
+        loop.runOnContext(_ -> handle(() -> {}));
+    }
+
+    @Override
+    public void evict() {
+        loop.runOnContext(_ -> handle(() -> {
+            LOG.warnf("Closing the session that holds most of the memory for clients: role=%s", startup.role());
+            end(current instanceof Busy busy ? busy.execution.endingError(MemoryBudget.EVICTED) : MemoryBudget.EVICTED);
+        }));
+    }
+
+    private static boolean isIdle(State state) {
+        return state instanceof Ready(Transaction.None _);
+    }
+
+    private void survey() {
+        if (isIdle(current)) {
+            borrower.retain();
+            current = new Surveying();
+            var _ = state.lookUpDeferred()
+                    .transform(_ -> borrower.inspect(Preparation.callLimit(state.settings())))
+                    .onComplete(_ -> handle(() -> {
+                        count(state.pin());
+                        current = new Ready(Transaction.NONE);
+                        activityText.idle();
+                    }));
+        }
+    }
+
+    /** PostgreSQL runs a statement, and reports its error, without a Sync or Flush. Only an idempotency key needs the whole request. */
+    private void clientPaused() {
+        if (reader.isBetweenMessages() && !EffectiveSettings.haveKey(reader.waiting(), state.view())) {
+            reader.endPart();
+        }
+    }
+
+    private boolean endIfDue() {
+        Transaction between = current instanceof Ready ready ? ready.transaction : null;
+        if (isClientGone
+                && (current instanceof Busy busy ? !busy.execution.mustFinish() : current instanceof Opening)) {
+            close();
+        } else if (between != null && state.isStateLost()) {
+            end(Errors.SETTINGS_LOST);
+        } else if (between != null && borrower.keepsLentPlace()) {
+            end(Errors.PINNED_TO_RESERVE);
+        } else if (between != null && shared.registry().isStopping()) {
+            end(Errors.STOPPED);
+        } else if (between instanceof Transaction.None
+                && !isLocal
+                && shared.registry().isDraining()) {
+            end(Errors.DRAINED);
+        }
+        return current instanceof Closed;
+    }
+
+    private boolean takesInput() {
+        return switch (current) {
+            case Ready _, Skipping _ -> !client.isFull();
+            case Busy busy -> busy.execution.takesInput(reader.isWithinMessage());
+            case Opening _, Passing _, Surveying _, Closed _ -> false;
+        };
+    }
+
+    private boolean enterThinPath() {
+        if (!(current instanceof Ready(Transaction transaction))) {
+            return false;
+        }
+        PlainRequest request = reader.peekPlain(state.dialect());
+        ThinRequest thin = request == null ? null : ThinRequest.of(this, request, transaction);
+        if (thin != null) {
+            borrower.retain();
+            output.release();
+            current = new Passing(thin);
+            lastStatement.sent(thin.request());
+            activityText.busy();
+            thin.send();
+        }
+        return thin != null;
+    }
+
+    /** Continues as if an {@link Execution} had sent the request. */
+    private void leaveThinPath() {
+        if (current instanceof Passing(ThinRequest thin)) {
+            current = new Ready(thin.transaction());
+            requestMemory.setIdle(false); // It is under way, so it cannot wait.
+            var execution = new Execution(
+                    this, Objects.requireNonNull(reader.next(state.dialect())), thin.transaction(), thin.sentNanos());
+            current = new Busy(execution, false);
+            execution.takeOver(thin);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An equal request may be a later one.
+    boolean isPassing(ThinRequest thin) {
+        return current instanceof Passing passing && passing.request == thin;
+    }
+
+    /** The answer includes ReadyForQuery. */
+    void thinRequestEnded(ThinRequest thin, Buffer answer) {
+        reader.skip(thin.request());
+        current = new Ready(thin.transaction());
+        output.add(answer);
+        handle(() -> becomeReady(thin.transaction(), false));
+    }
+
+    private void take(Request request) {
+        if (request.last().type() == 'X') {
+            close();
+        } else if (current instanceof Busy busy) {
+            lastStatement.sent(request.messages());
+            busy.execution.resume(request);
+        } else if (current instanceof Skipping(Transaction transaction)
+                && request.last().type() == 'S') {
+            becomeReady(transaction, true);
+        } else if (current instanceof Ready(Transaction transaction) && !request.hasOnly(IGNORED)) {
+            start(request, transaction);
+        }
+    }
+
+    private void start(Request request, Transaction transaction) {
+        if (refusesDumps) {
+            GroupDumps.check(request);
+        }
+        if (request.hasOnly("HS") && !(transaction instanceof Transaction.Block)) {
+            becomeReady(transaction, true);
+            return;
+        }
+        // The statements that follow may then go to another server, and a write can be watched.
+        boolean isSyncOwn = request.isFlushedPreparation() && transaction instanceof Transaction.None;
+        var execution = new Execution(this, isSyncOwn ? request.synced() : request, transaction, System.nanoTime());
+        borrower.retain();
+        output.release();
+        current = new Busy(execution, isSyncOwn);
+        lastStatement.sent(request.messages());
+        activityText.busy();
+        execution.dispatch();
+    }
+
+    /** The answer is complete apart from ReadyForQuery, which is due if the request has had its Sync or was a Query. */
+    void requestEnded(Transaction transaction, boolean isReadyDue, boolean hasFailed) {
+        if (!(current instanceof Busy busy)) {
+            return;
+        }
+        state.confirm();
+        count(state.pin());
+        borrower.requestEnded(hasFailed, !(transaction instanceof Transaction.None));
+        if (hasFailed) {
+            activityText.failed();
+        }
+        boolean hasClientsSync = isReadyDue && !busy.isSyncOwn;
+        if (hasFailed && !hasClientsSync) {
+            current = new Skipping(transaction);
+            output.release();
+        } else {
+            becomeReady(transaction, hasClientsSync);
+        }
+    }
+
+    private void count(@Nullable Pin pin) {
+        if (!Objects.equals(pin, countedPin)) {
+            uncountPin.run();
+            uncountPin = pin == null ? () -> {} : shared.listener().get().pinned(pin.reason());
+            countedPin = pin;
+        }
+    }
+
+    private void becomeReady(Transaction transaction, boolean tellsClient) {
+        current = new Ready(transaction);
+        reader.releaseMemory();
+        reader.requestEnded(!(transaction instanceof Transaction.Block));
+        if (transaction instanceof Transaction.None && !isLocal) {
+            activityText.idle();
+            restartIdleTimer();
+        }
+        if (tellsClient) {
+            output.reportLeader();
+            output.reportVersion(targets.serverVersion());
+            output.add(BackendMessage.ready(transaction.status()));
+        }
+        output.release();
+    }
+
+    /** PostgreSQL applies idle_session_timeout only to a session that has a backend. */
+    private void restartIdleTimer() {
+        stopIdleTimer();
+        if (state.idleTimeout().isPositive()) {
+            idleTimer = Stages.schedule(
+                    loop,
+                    state.idleTimeout(),
+                    () -> handle(() -> {
+                        if (isIdle(current) && !state.hasLastBackend() && !reader.isBetweenMessages()) {
+                            end(Errors.IDLE_TIMEOUT);
+                        } else if (isIdle(current) || current instanceof Surveying) {
+                            restartIdleTimer();
+                        }
+                    }));
+        }
+    }
+
+    private void stopIdleTimer() {
+        if (idleTimer != NO_TIMER) {
+            loop.owner().cancelTimer(idleTimer);
+            idleTimer = NO_TIMER;
+        }
+    }
+
+    @Override
+    public void received(Buffer bytes) {
+        if (pauseTimer != NO_TIMER) {
+            loop.owner().cancelTimer(pauseTimer);
+            pauseTimer = NO_TIMER;
+        }
+        handle(() -> reader.add(bytes));
+    }
+
+    @Override
+    public void drained() {
+        handle(() -> {});
+    }
+
+    /** As in PostgreSQL, the requests that have arrived may still commit, unless the session has asked for checks of its connection. */
+    @Override
+    public void closed() {
+        handle(() -> isClientGone = true);
+        if (!(current instanceof Closed) && state.connectionCheckInterval().isPositive()) {
+            long _ = Stages.schedule(loop, state.connectionCheckInterval(), () -> handle(this::close));
+        }
+    }
+
+    @Override
+    public void received(Target target, Frames received) {
+        Frames frame = received.type() == 'A' ? withKnownSender(target, received) : received;
+        boolean isAnswer = current instanceof Busy busy && busy.execution.take(target, frame);
+        // A notification, or a notice of an idle session.
+        if (!isAnswer && state.isAt(target) && (frame.type() == 'A' || frame.type() == 'N')) {
+            output.pass(frame);
+        }
+    }
+
+    /** A client recognises its own notifications by the process id of its login, unless it has asked for another. */
+    private Frames withKnownSender(Target target, Frames notification) {
+        if (!notification.isFirst()
+                || !notification.isLast()
+                || notification.bytes().getInt(Frames.HEADER_BYTES) != target.processId()
+                || state.hasAskedForProcessId(target)) {
+            return notification;
+        }
+        Frames replacement = Frames.of(notification.bytes().copy().setInt(Frames.HEADER_BYTES, announcedProcessId));
+        boolean _ = replacement.next();
+        return replacement;
+    }
+
+    @Override
+    public void lost(Target target, Target.Loss loss) {
+        if (!target.wasOpened() || current instanceof Closed) {
+            return;
+        }
+        Buffer fatal = loss.fatal();
+        Pin pin = state.pinAt(target);
+        boolean mayKnowOfLock = !(current instanceof Busy busy) || busy.execution.hasShownEffects();
+        if (fatal != null && endsSession(target, BackendMessage.sqlState(fatal))) {
+            end(fatal);
+        } else if (pin != null) {
+            end(Errors.stateLost(pin));
+        } else if (target.site() == Site.LEADER && mayKnowOfLock && state.mayHaveNewLock()) {
+            end(Errors.stateLost(new Pin(Pin.Reason.RESOURCES)));
+        } else if (state.hasUnsurveyedCommitAt(target)) {
+            end(Errors.SETTINGS_LOST);
+        } else {
+            state.lost(target);
+            if (current instanceof Busy busy) {
+                busy.execution.lost(target, loss);
+            }
+        }
+    }
+
+    /** The session survives if the node itself has ended the target, or a target that was not in use has timed out. */
+    private boolean endsSession(Target target, String sqlState) {
+        if (target.site() == Site.LEADER) {
+            return state.isAt(target) || !sqlState.equals(SqlState.IDLE_SESSION_TIMEOUT);
+        }
+        return state.isAt(target) && target.server().isCurrent() && !sqlState.equals(SqlState.SERIALIZATION_FAILURE);
+    }
+
+    /** A term, the primary or the standby has changed. */
+    void clusterChanged() {
+        handle(() -> {
+            borrower.clusterChanged();
+            targets.clusterChanged(current instanceof Busy busy && busy.execution.isUnderWay());
+            if (current instanceof Busy busy) {
+                busy.execution.clusterChanged();
+            }
+        });
+    }
+
+    /** Cancels the running request, if any. Completes when that can no longer hit a later request. */
+    Future<Void> cancel() {
+        leaveThinPath();
+        if (!(current instanceof Busy busy)) {
+            return Future.succeededFuture();
+        }
+        handle(() -> busy.execution.cancel(Errors.CANCELED));
+        return busy.execution.cancelling().mapEmpty();
+    }
+
+    /** Ends the session with a FATAL error. */
+    void end(SqlError error) {
+        end(BackendMessage.fatal(error));
+    }
+
+    private void end(Buffer fatal) {
+        if (!(current instanceof Closed) && !output.isWithinMessage()) {
+            shared.listener().get().failed(BackendMessage.sqlState(fatal));
+            output.add(fatal);
+            output.release();
+        }
+        close();
+    }
+
+    /** Ends the session without a message. */
+    void close() {
+        leaveThinPath();
+        State last = current;
+        if (last instanceof Closed) {
+            return;
+        }
+        current = new Closed();
+        stopIdleTimer();
+        if (last instanceof Busy busy) {
+            busy.execution.clientGone();
+            busy.execution.close();
+        }
+        borrower.close(isIdle(last));
+        targets.close(!(last instanceof Busy));
+        count(null);
+        memoryWait.stop();
+        memory.close();
+        journal.clear();
+        blockWatch.clear();
+        shared.registry().remove(this);
+        client.close();
+    }
+}

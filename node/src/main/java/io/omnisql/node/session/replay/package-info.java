@@ -1,3 +1,0 @@
-/** What is needed to replay a transaction block on another server. */
-@org.jspecify.annotations.NullMarked
-package io.omnisql.node.session.replay;

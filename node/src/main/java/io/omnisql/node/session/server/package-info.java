@@ -1,3 +1,0 @@
-/** The PostgreSQL servers that a node can reach, one session at such a server, and what statements leave in it. */
-@org.jspecify.annotations.NullMarked
-package io.omnisql.node.session.server;

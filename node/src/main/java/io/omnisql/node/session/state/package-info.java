@@ -1,3 +1,0 @@
-/** The PostgreSQL sessions behind a client's session, and the state that is copied between them. */
-@org.jspecify.annotations.NullMarked
-package io.omnisql.node.session.state;

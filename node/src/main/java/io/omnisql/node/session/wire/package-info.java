@@ -1,3 +1,0 @@
-/** Connections as byte streams with back pressure, and waits on their event loop. */
-@org.jspecify.annotations.NullMarked
-package io.omnisql.node.session.wire;
