@@ -1,7 +1,6 @@
 package io.omnisql.postgres.sql;
 
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
@@ -10,18 +9,34 @@ import java.util.function.IntConsumer;
 
 /** For each of the {@link Words}, those whose stored code names it. Immutable. */
 final class Users {
-    /** Pairs of a word and its user, sorted. A map would take ten times the memory. */
+    private static final int BUCKET_BITS = 14;
+
+    /** Pairs of a word and its user, grouped by bucket. A map would take ten times the memory, and sorting is slower. */
     private final long[] pairs;
 
+    /** Where each bucket begins, and where the last one ends. */
+    private final int[] starts = new int[(1 << BUCKET_BITS) + 1];
+
     Users(Collection<CodeObject> objects) {
-        pairs = new long
-                [objects.stream().mapToInt(object -> object.uses().length).sum()];
-        int count = 0;
         for (CodeObject object : objects) {
-            System.arraycopy(object.uses(), 0, pairs, count, object.uses().length);
-            count += object.uses().length;
+            for (long pair : object.uses()) {
+                starts[bucket(word(pair))]++;
+            }
         }
-        Arrays.sort(pairs);
+        for (int bucket = 1; bucket < starts.length; bucket++) {
+            starts[bucket] += starts[bucket - 1];
+        }
+        pairs = new long[starts[starts.length - 1]];
+        for (CodeObject object : objects) {
+            for (long pair : object.uses()) {
+                pairs[--starts[bucket(word(pair))]] = pair;
+            }
+        }
+    }
+
+    /** A word is a hash code, apart from its lowest bits. */
+    private static int bucket(int word) {
+        return word >>> (Integer.SIZE - BUCKET_BITS);
     }
 
     static long pair(int word, int user) {
@@ -37,17 +52,10 @@ final class Users {
     }
 
     void forEach(int word, IntConsumer action) {
-        int first = 0;
-        for (int end = pairs.length; first < end; ) { // Arrays.binarySearch finds any of equal pairs.
-            int middle = (first + end) >>> 1;
-            if (word(pairs[middle]) < word) {
-                first = middle + 1;
-            } else {
-                end = middle;
+        for (int at = starts[bucket(word)]; at < starts[bucket(word) + 1]; at++) {
+            if (word(pairs[at]) == word) {
+                action.accept(user(pairs[at]));
             }
-        }
-        for (int at = first; at < pairs.length && word(pairs[at]) == word; at++) {
-            action.accept(user(pairs[at]));
         }
     }
 

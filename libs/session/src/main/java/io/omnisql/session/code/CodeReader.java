@@ -1,5 +1,11 @@
 package io.omnisql.session.code;
 
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.sql.CodeObject;
+import io.omnisql.postgres.sql.CodeObject.Access;
+import io.omnisql.postgres.sql.StoredCode;
 import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.session.request.Errors;
 import io.omnisql.session.server.Answer;
@@ -7,12 +13,6 @@ import io.omnisql.session.server.Origin;
 import io.omnisql.session.server.Script;
 import io.omnisql.session.server.Server;
 import io.omnisql.session.server.Target;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.protocol.SqlFailure;
-import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.sql.CodeObject;
-import io.omnisql.postgres.sql.CodeObject.Access;
-import io.omnisql.postgres.sql.StoredCode;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -41,8 +41,8 @@ final class CodeReader {
     /** A read fetches this fraction of the budget without a reservation, so that a full node still knows usual amounts of code. */
     private static final int UNRESERVED_SHARE = 32;
 
-    /** The id of the code that belongs to no object. */
-    private static final int COMMON = 0;
+    /** The id of the unlogged relations, which have no common version. */
+    private static final int UNLOGGED = 1;
 
     /** The client's answer must not wait for another session's DDL, and the client's settings must not interfere. The digest needs rows in a fixed order. It returns no rows. */
     private static final String SETTINGS = """
@@ -131,12 +131,12 @@ final class CodeReader {
         Future<CodeSnapshot> run() {
             Future<int[]> affected = known.versions().isEmpty() ? Future.succeededFuture(changed) : withDependents();
             return affected.compose(ids -> {
-                        int[] all = IntStream.concat(IntStream.of(COMMON), Arrays.stream(ids))
+                        int[] all = IntStream.concat(IntStream.of(UNLOGGED), Arrays.stream(ids))
                                 .toArray();
                         Arrays.stream(all).forEach(id -> replace(id, null));
                         return fetch(
                                 Arrays.stream(all)
-                                        .filter(id -> id == COMMON || versions.has(id))
+                                        .filter(id -> id == UNLOGGED || versions.has(id))
                                         .toArray(),
                                 0,
                                 BATCH_OBJECTS_MAX);
@@ -204,16 +204,14 @@ final class CodeReader {
     }
 
     private static Map<Integer, CodeObject> parse(Answer answer) {
-        Map<Integer, List<List<byte @Nullable []>>> rows = answer.rows().stream()
-                .collect(Collectors.groupingBy(row ->
-                        ByteBuffer.wrap(Objects.requireNonNull(row.getFirst())).getInt()));
-        Map<Integer, CodeObject> objects = new HashMap<>();
-        rows.forEach((id, ofObject) -> {
-            var object = new CodeObject.Builder();
-            ofObject.forEach(row -> add(row, object));
-            objects.put(id, object.build());
-        });
-        return objects;
+        Map<Integer, CodeObject.Builder> builders = new HashMap<>();
+        for (List<byte @Nullable []> row : answer.rows()) {
+            int id = ByteBuffer.wrap(Objects.requireNonNull(row.getFirst())).getInt();
+            add(row, builders.computeIfAbsent(id, _ -> new CodeObject.Builder()));
+        }
+        return builders.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().build()));
     }
 
     private static void add(List<byte @Nullable []> row, CodeObject.Builder object) {
@@ -241,7 +239,10 @@ final class CodeReader {
     }
 
     private <T> Future<T> compute(Callable<T> task) {
-        return idle.loop().executeBlocking(task, false).andThen(_ -> progressNanos = System.nanoTime());
+        return idle.loop().executeBlocking(task, false).map(result -> {
+            progressNanos = System.nanoTime();
+            return Objects.requireNonNull(result);
+        });
     }
 
     private static String array(int[] ids, int from, int to) {

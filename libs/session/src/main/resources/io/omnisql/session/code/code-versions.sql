@@ -2,7 +2,8 @@
 -- Plain temporary tables and ANALYZE change the catalog's version, but none of these.
 SELECT %s, encode(sha256(pairs), 'hex')::bytea, CASE WHEN encode(sha256(pairs), 'hex')::bytea <> $1 THEN pairs END FROM (
   SELECT string_agg(oidsend(id) || version, '') AS pairs FROM (
-    SELECT oid, xidsend(xmin) FROM pg_proc WHERE oid >= 16384
+    SELECT 0::oid, int4send(current_setting('server_version_num')::int)
+    UNION ALL SELECT oid, xidsend(xmin) FROM pg_proc WHERE oid >= 16384
     UNION ALL SELECT oid, xidsend(xmin) FROM pg_rewrite WHERE oid >= 16384
     UNION ALL SELECT oid, xidsend(xmin) FROM pg_policy
     UNION ALL SELECT oid, xidsend(xmin) FROM pg_trigger WHERE NOT tgisinternal

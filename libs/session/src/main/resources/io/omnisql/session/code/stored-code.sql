@@ -1,5 +1,5 @@
--- The code of the objects $2, as rows of an object's id and a Definition. The id 0 has what belongs to no object. $1 lists the built-in
--- functions that affect a session. A row depends only on its object and on those that pg_depend names, so it can be read alone.
+-- The code of the objects $2, as rows of an object's id and a Definition. $1 lists the built-in functions that affect a session.
+-- The id 0 has the volatile built-in functions, and 1 the unlogged relations. A row depends only on its object and on those that pg_depend names, so it can be read alone.
 -- A dependency becomes a source too: "f(" calls a function, "t" reads a relation, and "refresh t" may write it, but fires no trigger.
 WITH harmless_extension AS (
   SELECT oid FROM pg_extension WHERE extname = ANY ('{
@@ -63,7 +63,8 @@ definition (id, name, use, source) AS (
   -- A search path can put a user's type before the built-in one of that name.
   UNION ALL SELECT oid, proname, use, 'declare variable users_type' FROM routine
     WHERE source ~* (SELECT '\mdeclare\M.*\m(' || string_agg(typname, '|') || ')\M' FROM pg_type built_in
-      WHERE typnamespace = 'pg_catalog'::regnamespace AND EXISTS (SELECT FROM pg_type WHERE typname = built_in.typname AND oid <> built_in.oid))
+      WHERE oid < 16384 AND typnamespace = 'pg_catalog'::regnamespace
+        AND EXISTS (SELECT FROM pg_type WHERE typname = built_in.typname AND oid <> built_in.oid OFFSET 0)) -- OFFSET prevents a hash of all types.
   -- In the language SQL, SELECT INTO creates a table.
   UNION ALL SELECT routine.oid, routine.proname, use, 'create table' FROM routine JOIN pg_proc USING (oid) JOIN pg_language l ON l.oid = prolang
     WHERE lanname = 'sql' AND regexp_replace(source, '\m(insert|merge)\s+into\M', '', 'gi') ~* '\minto\M'
@@ -94,7 +95,7 @@ definition (id, name, use, source) AS (
   -- A transaction that runs twice may skip values of sequences, notifies once, and is asked for its locks.
   UNION ALL SELECT 0, proname, 'CALL', CASE WHEN proname ~ '^(nextval|currval|lastval|pg_notify)$|advisory' THEN 'may_write(' ELSE 'may_write() irreversible(' END
     FROM pg_proc WHERE 0 = ANY ($2) AND oid < 16384 AND provolatile = 'v' AND proname !~ 'random|uuid|^(clock_timestamp|timeofday|set_config|pg_sleep.*)$'
-  UNION ALL SELECT 0, relname, 'ANY', 'lock' FROM pg_class WHERE 0 = ANY ($2) AND oid IN (
+  UNION ALL SELECT 1, relname, 'ANY', 'lock' FROM pg_class WHERE 1 = ANY ($2) AND oid IN (
     WITH RECURSIVE unlogged (id) AS (SELECT oid FROM pg_class WHERE relpersistence = 'u' AND relkind IN ('r', 'S')
       UNION SELECT inhparent FROM pg_inherits JOIN unlogged ON id = inhrelid) TABLE unlogged)
   UNION ALL SELECT routine.oid, routine.proname, use, 'may_write(); exception when others'

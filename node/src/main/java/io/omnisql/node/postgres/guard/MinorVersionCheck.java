@@ -24,6 +24,10 @@ public final class MinorVersionCheck {
     private static final Logger LOG = Logger.getLogger(MinorVersionCheck.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+
+    /** A scan logs in to each database, and DDL may change the catalogs all the time. A promotion never relies on it. */
+    private static final Duration RESCAN_PAUSE = Duration.ofSeconds(15);
+
     private static final long UNKNOWN = -1;
 
     private static final String SERVER = """
@@ -52,7 +56,7 @@ public final class MinorVersionCheck {
     }
 
     /**
-     * Checks again after each change of the catalogs.
+     * Checks again after each start of PostgreSQL, and soon after a change of the catalogs.
      *
      * @param offer returns the primary or standby that takes clients, or null
      * @param version returns the version of the catalogs; negative if unknown
@@ -60,15 +64,21 @@ public final class MinorVersionCheck {
     public void start(Periodic periodic, Supplier<@Nullable Object> offer, LongSupplier version) {
         catalogVersion = version;
         periodic.start("minor-version-check", PERIOD, new Periodic.Task() {
-            private List<Object> last = List.of();
+            private @Nullable Object scannedOffer;
+            private long scannedVersion;
+            private long scannedNanos;
 
             @Override
             public void run() {
                 Object current = offer.get();
                 long before = version.getAsLong();
+                boolean isRescanDue = (before < 0 || before != scannedVersion)
+                        && System.nanoTime() - scannedNanos >= RESCAN_PAUSE.toNanos();
                 try {
-                    if (current != null && (before < 0 || !last.equals(List.of(current, before))) && scan()) {
-                        last = List.of(current, before);
+                    if (current != null && (isRescanDue || !current.equals(scannedOffer)) && scan()) {
+                        scannedOffer = current;
+                        scannedVersion = before;
+                        scannedNanos = System.nanoTime();
                     }
                 } catch (IOException e) {
                     LOG.debugf("The minor version could not be checked: cause=%s", e.getMessage());
