@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.session.ClientMessage.SASLInitialResponse;
 import io.omnisql.session.ClientMessage.SASLResponse;
 import io.omnisql.session.ClientMessage.StartupMessage;
-import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.testkit.SharedCluster;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;

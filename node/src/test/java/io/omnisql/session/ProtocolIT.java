@@ -7,6 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.session.ClientMessage.CopyData;
 import io.omnisql.session.ClientMessage.CopyDone;
 import io.omnisql.session.ClientMessage.CopyFail;
@@ -17,8 +19,6 @@ import io.omnisql.session.ClientMessage.Query;
 import io.omnisql.session.ClientMessage.Target;
 import io.omnisql.session.leader.Control;
 import io.omnisql.session.plan.Guards;
-import io.omnisql.postgres.protocol.FrontendMessage;
-import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.roles.AdminSession;
-import io.omnisql.session.leader.PrimarySessions;
 import io.omnisql.postgres.server.Names;
+import io.omnisql.session.leader.PrimarySessions;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.omnisql.session;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.postgres.sql.Classifier;
 import io.omnisql.session.ClientMessage.Bind;
 import io.omnisql.session.ClientMessage.Close;
 import io.omnisql.session.ClientMessage.Describe;
@@ -11,7 +12,6 @@ import io.omnisql.session.ClientMessage.Flush;
 import io.omnisql.session.ClientMessage.Parse;
 import io.omnisql.session.ClientMessage.Query;
 import io.omnisql.session.ClientMessage.Target;
-import io.omnisql.postgres.sql.Classifier;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestCluster;

@@ -3,16 +3,6 @@ package io.omnisql.session;
 import static java.util.Objects.requireNonNull;
 
 import io.omnisql.base.hba.HbaRules;
-import io.omnisql.session.leader.Control;
-import io.omnisql.session.login.ClientTls;
-import io.omnisql.session.login.RoleLookup;
-import io.omnisql.session.request.Errors;
-import io.omnisql.session.stream.ReplicationSession;
-import io.omnisql.session.wire.ClientReads;
-import io.omnisql.session.wire.Link;
-import io.omnisql.session.wire.SocketLink;
-import io.omnisql.session.wire.Sockets;
-import io.omnisql.session.wire.Stages;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.admission.PasswordAttempts;
@@ -30,6 +20,16 @@ import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.scram.ScramVerifier;
 import io.omnisql.postgres.server.ClientLog;
 import io.omnisql.postgres.server.Names;
+import io.omnisql.session.leader.Control;
+import io.omnisql.session.login.ClientTls;
+import io.omnisql.session.login.RoleLookup;
+import io.omnisql.session.request.Errors;
+import io.omnisql.session.stream.ReplicationSession;
+import io.omnisql.session.wire.ClientReads;
+import io.omnisql.session.wire.Link;
+import io.omnisql.session.wire.SocketLink;
+import io.omnisql.session.wire.Sockets;
+import io.omnisql.session.wire.Stages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -232,7 +232,7 @@ final class ClientLogin implements Link.Listener {
             RoleLookup roles = guards.roles;
             session.borrower()
                     .password()
-                    .proven(challenged, () -> Stages.onLoop(session.loop(), roles.find(startup.role(), false)));
+                    .proven(challenged, () -> Stages.onLoop(session.context(), roles.find(startup.role(), false)));
         }
         if (!shared.registry().add(session)) {
             throw new SqlFailure(Errors.TOO_MANY_CLIENTS);

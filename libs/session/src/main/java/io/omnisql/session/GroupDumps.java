@@ -1,11 +1,11 @@
 package io.omnisql.session;
 
-import io.omnisql.session.request.Request;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.PgDump;
+import io.omnisql.session.request.Request;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 

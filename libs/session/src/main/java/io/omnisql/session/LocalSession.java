@@ -1,13 +1,13 @@
 package io.omnisql.session;
 
-import io.omnisql.session.request.Errors;
-import io.omnisql.session.wire.Link;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.session.request.Errors;
+import io.omnisql.session.wire.Link;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The client's end of a session within this process. It has no back pressure, so the client limits itself. Thread-safe. */
 public final class LocalSession {
+    private final SessionRegistry registry;
     private final Context loop;
     private final Link.Listener receiver;
     private final Session session;
@@ -23,13 +24,14 @@ public final class LocalSession {
     private volatile @Nullable NodeId answeredBy;
 
     LocalSession(Shared shared, Context loop, Startup startup, Link.Listener receiver) {
+        this.registry = shared.registry();
         this.loop = loop;
         this.receiver = receiver;
         this.session = new Session(shared, loop, new ToClient(), startup, true);
     }
 
     CompletionStage<LocalSession> open() {
-        boolean _ = session.shared().registry().add(session);
+        boolean _ = registry.add(session);
         loop.runOnContext(ignored -> session.open(Buffer.buffer(0)));
         return opened;
     }

@@ -1,10 +1,25 @@
 package io.omnisql.session;
 
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.login.Startup;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.postgres.sql.Pin;
+import io.omnisql.session.execution.ClientOutput;
+import io.omnisql.session.execution.Execution;
+import io.omnisql.session.execution.LoginSignal;
+import io.omnisql.session.execution.RequestOwner;
+import io.omnisql.session.execution.RequestRunner;
+import io.omnisql.session.execution.ThinRequest;
+import io.omnisql.session.execution.Transaction;
 import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.session.plan.ClusterView;
 import io.omnisql.session.plan.EffectiveSettings;
 import io.omnisql.session.plan.Site;
-import io.omnisql.session.replay.BlockJournal;
 import io.omnisql.session.request.Errors;
 import io.omnisql.session.request.Message;
 import io.omnisql.session.request.PlainRequest;
@@ -21,16 +36,6 @@ import io.omnisql.session.state.SessionState;
 import io.omnisql.session.state.Targets;
 import io.omnisql.session.wire.Link;
 import io.omnisql.session.wire.SocketLink;
-import io.omnisql.session.wire.Stages;
-import io.omnisql.postgres.login.ReadLevel;
-import io.omnisql.postgres.login.Startup;
-import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.Frames;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.protocol.SqlFailure;
-import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
-import io.omnisql.postgres.sql.Pin;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -46,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * The session of one authenticated client. It runs one request at a time, and is the only place that pauses input. Every event passes
  * through {@link #handle}. Event loop only.
  */
-final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder {
+final class Session implements Link.Listener, Target.Owner, RequestOwner, MemoryBudget.Holder {
     private static final Logger LOG = Logger.getLogger(Session.class);
 
     /** A new session waits this long for a server, and as long for each server's answer. */
@@ -97,12 +102,10 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
     private final RequestMemory requestMemory;
     private final MemoryWait memoryWait;
     private final SessionState state;
-    private final BlockJournal journal;
-    private final BlockWatch blockWatch;
     private final RequestReader reader;
     private final ClientOutput output;
     private final Targets targets;
-    private final SessionFacts facts;
+    private final RequestRunner runner;
     private final Borrower borrower;
     private final LastStatement lastStatement;
     private final ActivityText activityText;
@@ -129,54 +132,32 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         this.memoryWait = new MemoryWait(loop, memory, () -> handle(requestMemory::stopWaiting));
         var statements = new PreparedStatements(memory);
         this.state = new SessionState(statements, shared.defaults(), shared.code());
-        this.journal = new BlockJournal(statements, memory);
-        this.blockWatch = new BlockWatch(shared.replication());
         this.reader = new RequestReader(statements, requestMemory, shared.defaults());
         this.output = new ClientOutput(client, state, shared.replication());
         this.targets = new Targets(loop, shared.servers(), this, startup.parameters());
-        this.facts = new SessionFacts(state, targets.placement(), journal, isLocal);
         BackendPools pools = isLocal || targets.isSuperuser() ? null : shared.pools();
         this.borrower = new Borrower(targets, state, pools, () -> loop.runOnContext(_ -> handle(this::survey)));
         this.lastStatement = new LastStatement(statements);
+        LoginSignal.Sender signals = isLocal
+                ? null
+                : new LoginSignal.Sender(loop, remote(), targets, lastStatement, shared.registry()::askCluster);
+        var asker = new RequestRunner.Client(output, startup.settingNames(), signals);
+        this.runner = new RequestRunner(this, shared.forRequests(), asker, state, targets, borrower, memory);
         this.activityText = new ActivityText(
-                loop,
-                targets,
-                state,
-                lastStatement,
-                shared.replication(),
-                () -> Preparation.callLimit(state.settings()));
+                loop, targets, state, lastStatement, shared.replication(), () -> Target.callLimit(state.settings()));
     }
 
     Startup startup() {
         return startup;
     }
 
-    Shared shared() {
-        return shared;
-    }
-
-    Context loop() {
+    @Override
+    public Context context() {
         return loop;
     }
 
     SessionState state() {
         return state;
-    }
-
-    SessionFacts facts() {
-        return facts;
-    }
-
-    BlockJournal journal() {
-        return journal;
-    }
-
-    BlockWatch blockWatch() {
-        return blockWatch;
-    }
-
-    ClientOutput output() {
-        return output;
     }
 
     Targets targets() {
@@ -244,8 +225,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         if (site == null && System.nanoTime() - deadlineNanos > 0) {
             end(Errors.NO_POSTGRES);
         } else if (site == null) {
-            long _ = Stages.schedule(
-                    loop, RETRY_INTERVAL, () -> handle(() -> open(deadlineNanos, EnumSet.noneOf(Site.class))));
+            long _ = schedule(RETRY_INTERVAL, () -> open(deadlineNanos, EnumSet.noneOf(Site.class)));
         } else {
             var _ = borrower.logIn(
                             site,
@@ -335,7 +315,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         client.setPaused(requestMemory.isWaiting() || (!takesInput() && reader.isFull()));
         accountForMemory();
         if (pauseTimer == NO_TIMER && reader.isBetweenMessages()) {
-            pauseTimer = Stages.schedule(loop, PAUSE_MAX, () -> handle(this::clientPaused));
+            pauseTimer = schedule(PAUSE_MAX, this::clientPaused);
         }
         if (isIdle(current)) {
             borrower.offer();
@@ -353,7 +333,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
                 + (current instanceof Busy busy ? busy.execution.heapBytes() : 0);
         long ofAnswers = output.size() + client.heldBytes();
         memory.report(
-                OWN_BYTES + state.heapBytes() + journal.heapBytes() + requestMemory.uncovered(ofRequests) + ofAnswers);
+                OWN_BYTES + state.heapBytes() + runner.heapBytes() + requestMemory.uncovered(ofRequests) + ofAnswers);
     }
 
     @Override
@@ -378,7 +358,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
             borrower.retain();
             current = new Surveying();
             var _ = state.lookUpDeferred()
-                    .transform(_ -> borrower.inspect(Preparation.callLimit(state.settings())))
+                    .transform(_ -> borrower.inspect(Target.callLimit(state.settings())))
                     .onComplete(_ -> handle(() -> {
                         count(state.pin());
                         current = new Ready(Transaction.NONE);
@@ -426,14 +406,14 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
             return false;
         }
         PlainRequest request = reader.peekPlain(state.dialect());
-        ThinRequest thin = request == null ? null : ThinRequest.of(this, request, transaction);
+        ThinRequest thin = request == null ? null : runner.thinPath().admit(request, transaction);
         if (thin != null) {
             borrower.retain();
             output.release();
             current = new Passing(thin);
             lastStatement.sent(thin.request());
             activityText.busy();
-            thin.send();
+            runner.thinPath().send(thin);
         }
         return thin != null;
     }
@@ -443,20 +423,21 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         if (current instanceof Passing(ThinRequest thin)) {
             current = new Ready(thin.transaction());
             requestMemory.setIdle(false); // It is under way, so it cannot wait.
-            var execution = new Execution(
-                    this, Objects.requireNonNull(reader.next(state.dialect())), thin.transaction(), thin.sentNanos());
+            Execution execution = runner.execution(
+                    Objects.requireNonNull(reader.next(state.dialect())), thin.transaction(), thin.sentNanos());
             current = new Busy(execution, false);
             execution.takeOver(thin);
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // An equal request may be a later one.
-    boolean isPassing(ThinRequest thin) {
+    @Override
+    public boolean isPassing(ThinRequest thin) {
         return current instanceof Passing passing && passing.request == thin;
     }
 
-    /** The answer includes ReadyForQuery. */
-    void thinRequestEnded(ThinRequest thin, Buffer answer) {
+    @Override
+    public void thinRequestEnded(ThinRequest thin, Buffer answer) {
         reader.skip(thin.request());
         current = new Ready(thin.transaction());
         output.add(answer);
@@ -487,7 +468,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         }
         // The statements that follow may then go to another server, and a write can be watched.
         boolean isSyncOwn = request.isFlushedPreparation() && transaction instanceof Transaction.None;
-        var execution = new Execution(this, isSyncOwn ? request.synced() : request, transaction, System.nanoTime());
+        Execution execution = runner.execution(isSyncOwn ? request.synced() : request, transaction, System.nanoTime());
         borrower.retain();
         output.release();
         current = new Busy(execution, isSyncOwn);
@@ -496,8 +477,8 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         execution.dispatch();
     }
 
-    /** The answer is complete apart from ReadyForQuery, which is due if the request has had its Sync or was a Query. */
-    void requestEnded(Transaction transaction, boolean isReadyDue, boolean hasFailed) {
+    @Override
+    public void requestEnded(Transaction transaction, boolean isReadyDue, boolean hasFailed) {
         if (!(current instanceof Busy busy)) {
             return;
         }
@@ -544,22 +525,19 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
     private void restartIdleTimer() {
         stopIdleTimer();
         if (state.idleTimeout().isPositive()) {
-            idleTimer = Stages.schedule(
-                    loop,
-                    state.idleTimeout(),
-                    () -> handle(() -> {
-                        if (isIdle(current) && !state.hasLastBackend() && !reader.isBetweenMessages()) {
-                            end(Errors.IDLE_TIMEOUT);
-                        } else if (isIdle(current) || current instanceof Surveying) {
-                            restartIdleTimer();
-                        }
-                    }));
+            idleTimer = schedule(state.idleTimeout(), () -> {
+                if (isIdle(current) && !state.hasLastBackend() && !reader.isBetweenMessages()) {
+                    end(Errors.IDLE_TIMEOUT);
+                } else if (isIdle(current) || current instanceof Surveying) {
+                    restartIdleTimer();
+                }
+            });
         }
     }
 
     private void stopIdleTimer() {
         if (idleTimer != NO_TIMER) {
-            loop.owner().cancelTimer(idleTimer);
+            cancelTimer(idleTimer);
             idleTimer = NO_TIMER;
         }
     }
@@ -567,7 +545,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
     @Override
     public void received(Buffer bytes) {
         if (pauseTimer != NO_TIMER) {
-            loop.owner().cancelTimer(pauseTimer);
+            cancelTimer(pauseTimer);
             pauseTimer = NO_TIMER;
         }
         handle(() -> reader.add(bytes));
@@ -583,7 +561,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
     public void closed() {
         handle(() -> isClientGone = true);
         if (!(current instanceof Closed) && state.connectionCheckInterval().isPositive()) {
-            long _ = Stages.schedule(loop, state.connectionCheckInterval(), () -> handle(this::close));
+            long _ = schedule(state.connectionCheckInterval(), this::close);
         }
     }
 
@@ -663,8 +641,8 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         return busy.execution.cancelling().mapEmpty();
     }
 
-    /** Ends the session with a FATAL error. */
-    void end(SqlError error) {
+    @Override
+    public void end(SqlError error) {
         end(BackendMessage.fatal(error));
     }
 
@@ -677,8 +655,8 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         close();
     }
 
-    /** Ends the session without a message. */
-    void close() {
+    @Override
+    public void close() {
         leaveThinPath();
         State last = current;
         if (last instanceof Closed) {
@@ -695,8 +673,7 @@ final class Session implements Link.Listener, Target.Owner, MemoryBudget.Holder 
         count(null);
         memoryWait.stop();
         memory.close();
-        journal.clear();
-        blockWatch.clear();
+        runner.close();
         shared.registry().remove(this);
         client.close();
     }

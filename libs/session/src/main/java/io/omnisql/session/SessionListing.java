@@ -3,12 +3,12 @@ package io.omnisql.session;
 import io.omnisql.admin.SessionList;
 import io.omnisql.admin.SessionQuery;
 import io.omnisql.admin.SessionQuery.Signal;
-import io.omnisql.session.plan.Site;
-import io.omnisql.session.server.Target;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Pin;
+import io.omnisql.session.plan.Site;
+import io.omnisql.session.server.Target;
 import io.vertx.core.Future;
 import io.vertx.core.net.SocketAddress;
 import java.util.List;
@@ -40,7 +40,7 @@ final class SessionListing {
 
     private static CompletableFuture<Optional<SessionList.Session>> visit(
             Session session, SessionRegistry.Name name, String node, @Nullable Signal signal) {
-        Executor loop = task -> session.loop().runOnContext(_ -> task.run());
+        Executor loop = task -> session.context().runOnContext(_ -> task.run());
         return CompletableFuture.supplyAsync(
                         () -> {
                             Optional<SessionList.Session> row = describe(session, name, node);

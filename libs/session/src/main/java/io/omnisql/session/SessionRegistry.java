@@ -143,7 +143,7 @@ final class SessionRegistry {
             return Future.succeededFuture(false);
         }
         Promise<Boolean> handled = Promise.promise();
-        session.loop().runOnContext(ignored -> session.cancel().map(true).onComplete(handled));
+        session.context().runOnContext(ignored -> session.cancel().map(true).onComplete(handled));
         return handled.future();
     }
 
@@ -161,7 +161,7 @@ final class SessionRegistry {
 
     /** Runs the action for each session, on its event loop. */
     void forEach(Consumer<Session> action) {
-        all().forEach(session -> session.loop().runOnContext(ignored -> action.accept(session)));
+        all().forEach(session -> session.context().runOnContext(ignored -> action.accept(session)));
     }
 
     synchronized List<Session> all() {

@@ -1,11 +1,14 @@
 package io.omnisql.session;
 
+import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.code.CodeCaches;
+import io.omnisql.session.execution.RequestListener;
+import io.omnisql.session.execution.RequestRunner;
+import io.omnisql.session.execution.SessionsView;
 import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.session.server.Servers;
 import io.omnisql.session.sharing.BackendPools;
-import io.omnisql.postgres.login.ClientSettings;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,10 @@ record Shared(
                 new SessionsView(),
                 memory,
                 new AtomicReference<>(new RequestListener() {}));
+    }
+
+    RequestRunner.Node forRequests() {
+        return new RequestRunner.Node(replication(), sessionsView, listener::get, defaults.replays());
     }
 
     Replication replication() {

@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.omnisql.postgres.sql.Statement;
 
 /** Checks the dependencies between packages that docs/sessions.md allows. */
 @AnalyzeClasses(packages = "io.omnisql.session", importOptions = DoNotIncludeTests.class)
@@ -23,6 +24,14 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage(ROOT);
+
+    @ArchTest
+    static final ArchRule ONLY_PLANS_TEST_TRAITS = noClasses()
+            .that()
+            .resideOutsideOfPackage(ROOT + ".plan")
+            .should()
+            .dependOnClassesThat()
+            .areAssignableTo(Statement.Trait.class);
 
     /** The simulator runs this package, and must be able to repeat a run. */
     @ArchTest

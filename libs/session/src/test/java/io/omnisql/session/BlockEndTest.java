@@ -7,11 +7,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnisql.session.cluster.WatchedWrite.Outcome;
 import io.omnisql.session.ClientMessage.Close;
 import io.omnisql.session.ClientMessage.Describe;
 import io.omnisql.session.ClientMessage.Parse;
 import io.omnisql.session.ClientMessage.Target;
+import io.omnisql.session.cluster.WatchedWrite.Outcome;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;

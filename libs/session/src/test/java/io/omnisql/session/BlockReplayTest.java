@@ -6,6 +6,7 @@ import static io.omnisql.session.WireClient.bind;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.session.ClientMessage.Close;
 import io.omnisql.session.ClientMessage.CopyData;
 import io.omnisql.session.ClientMessage.CopyDone;
@@ -13,7 +14,6 @@ import io.omnisql.session.ClientMessage.Execute;
 import io.omnisql.session.ClientMessage.Flush;
 import io.omnisql.session.ClientMessage.Parse;
 import io.omnisql.session.ClientMessage.Target;
-import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;

@@ -60,7 +60,9 @@ class ClientMemoryTest {
         long watches = fixture.cluster.watches.get();
         String insert = "INSERT INTO t VALUES ('" + "x".repeat(600_000) + "')";
 
-        clients.forEach(client -> inBackground(() -> client.start(insert)));
+        for (WireClient client : clients) {
+            var _ = inBackground(() -> client.start(insert));
+        }
         fixture.awaitBlocked(3);
         assertThat(holder.value("SELECT length('" + "x".repeat(100_000) + "')")).isEqualTo("100000");
         assertThat(fixture.open().value("SELECT 1")).isEqualTo("1");

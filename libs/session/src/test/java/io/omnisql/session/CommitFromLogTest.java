@@ -3,8 +3,8 @@ package io.omnisql.session;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.session.cluster.WatchedWrite.Outcome;
 import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.WatchedWrite.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;

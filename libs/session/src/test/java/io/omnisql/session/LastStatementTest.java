@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnisql.admin.SessionList;
-import io.omnisql.session.ClientMessage.Parse;
 import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.session.ClientMessage.Parse;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;

@@ -6,12 +6,12 @@ import static io.omnisql.session.WireClient.SYNC;
 import static io.omnisql.session.WireClient.bind;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.session.ClientMessage.Close;
 import io.omnisql.session.ClientMessage.Describe;
 import io.omnisql.session.ClientMessage.Parse;
 import io.omnisql.session.ClientMessage.Query;
 import io.omnisql.session.ClientMessage.Target;
-import io.omnisql.postgres.protocol.FrontendMessage;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;

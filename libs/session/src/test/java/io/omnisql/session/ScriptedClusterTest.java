@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.omnisql.session.cluster.WatchedWrite;
-import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.server.Internals;
 import io.omnisql.session.ClientMessage.CopyData;
 import io.omnisql.session.ClientMessage.CopyDone;
 import io.omnisql.session.ClientMessage.Parse;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.server.Internals;
+import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;

@@ -9,12 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.omnisql.session.cluster.Replication;
+import io.omnisql.postgres.protocol.ErrorFields;
+import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.session.ClientMessage.Describe;
 import io.omnisql.session.ClientMessage.Parse;
 import io.omnisql.session.ClientMessage.Target;
-import io.omnisql.postgres.protocol.ErrorFields;
-import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.session.cluster.Replication;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;

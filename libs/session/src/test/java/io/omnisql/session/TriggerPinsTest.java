@@ -2,8 +2,8 @@ package io.omnisql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.session.cluster.Replication;
 import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.session.cluster.Replication;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.TestCluster;
 import io.vertx.core.buffer.Buffer;

@@ -28,7 +28,11 @@ public record Mutant(String fault, String file, String code, String replacement)
 
         long seed = 0;
         String violation = "";
-        try (var loader = new Loader(root, folder.toUri().toURL(), origin(simulation), Path.of("target/classes").toUri().toURL())) {
+        try (var loader = new Loader(
+                root,
+                folder.toUri().toURL(),
+                origin(simulation),
+                Path.of("target/classes").toUri().toURL())) {
             Method run = loader.loadClass(simulation.getName()).getMethod("violation", long.class);
             while (violation.isEmpty() && seed < seedsMax) {
                 seed++;

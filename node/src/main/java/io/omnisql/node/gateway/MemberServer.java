@@ -1,12 +1,12 @@
 package io.omnisql.node.gateway;
 
-import io.omnisql.session.cluster.ReadRequest;
-import io.omnisql.session.cluster.ReadGrant;
-import io.omnisql.session.cluster.ReadServer;
 import io.omnisql.node.gateway.GatewayMessages.Await;
 import io.omnisql.node.gateway.GatewayMessages.Shown;
-import io.omnisql.session.cluster.Replication;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.ReadRequest;
+import io.omnisql.session.cluster.ReadServer;
+import io.omnisql.session.cluster.Replication;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;

@@ -1,18 +1,18 @@
 package io.omnisql.node.gateway;
 
-import io.omnisql.session.cluster.ReadServers;
 import io.omnisql.node.gateway.GatewayMessages.Await;
 import io.omnisql.node.gateway.GatewayMessages.Offer;
 import io.omnisql.node.gateway.GatewayMessages.Report;
 import io.omnisql.node.gateway.GatewayMessages.Shown;
 import io.omnisql.node.gateway.MemberReports.Belief;
-import io.omnisql.session.cluster.Term;
-import io.omnisql.session.cluster.ReadGrant;
-import io.omnisql.session.cluster.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.ReadRequest;
+import io.omnisql.session.cluster.ReadServers;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -53,7 +53,8 @@ final class MemberServers implements ReadServers {
     private long markedIndex;
     private long dueIndex;
 
-    private record View(List<MemberServer> all, @Nullable MemberServer primary, long decidedIndex, boolean lacksLeader) {}
+    private record View(
+            List<MemberServer> all, @Nullable MemberServer primary, long decidedIndex, boolean lacksLeader) {}
 
     /** @param members sends a call, which ends within {@link Await#callMax} */
     MemberServers(BiFunction<NodeId, Await, CompletionStage<Shown>> members, LongSupplier clock) {
@@ -83,7 +84,8 @@ final class MemberServers implements ReadServers {
         for (Report report : belief.reports()) {
             Offer offer = report.offer();
             if (offer != null && offer.standby() != null) {
-                MemberServer standby = keep(new MemberServer.Id(belief.log(), report.member(), 0, offer.standby()), before);
+                MemberServer standby =
+                        keep(new MemberServer.Id(belief.log(), report.member(), 0, offer.standby()), before);
                 standby.learn(offer.shown());
                 boolean follows = belief.lacksLeader() || (!report.lacksLeader() && standby.shows(dueIndex));
                 standby.setOffered(offer.takesReads() && follows);
@@ -97,7 +99,8 @@ final class MemberServers implements ReadServers {
 
     private MemberServer keep(MemberServer.Id id, Map<MemberServer.Id, MemberServer> before) {
         MemberServer known = before.get(id);
-        MemberServer server = known != null ? known : new MemberServer(id, this, call -> members.apply(id.node(), call), clock);
+        MemberServer server =
+                known != null ? known : new MemberServer(id, this, call -> members.apply(id.node(), call), clock);
         byId.put(id, server);
         return server;
     }
@@ -130,7 +133,8 @@ final class MemberServers implements ReadServers {
     }
 
     /** See {@link MemberServer#lessBusy}. */
-    @Nullable MemberServer lessBusyThan(MemberServer current) {
+    @Nullable
+    MemberServer lessBusyThan(MemberServer current) {
         if (!loads.sample()) {
             return null;
         }

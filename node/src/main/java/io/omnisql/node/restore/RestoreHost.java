@@ -1,7 +1,7 @@
 package io.omnisql.node.restore;
 
-import io.omnisql.session.cluster.Replication;
 import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.session.cluster.Replication;
 import java.io.Closeable;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

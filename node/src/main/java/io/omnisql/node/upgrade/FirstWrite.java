@@ -1,11 +1,11 @@
 package io.omnisql.node.upgrade;
 
 import io.omnisql.node.log.replica.DurableLog;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.DecidedWal;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.wal.RowListener;
 import io.omnisql.omnipaxos.Entry;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.omnisql.node.upgrade;
 
 import io.omnisql.node.backup.Backups;
 import io.omnisql.node.log.replica.DurableLog;
-import io.omnisql.session.cluster.ClientSessions;
 import io.omnisql.node.replication.engine.Replicator;
 import io.omnisql.omnipaxos.Status;
 import io.omnisql.postgres.server.PgUpgrade;
 import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.session.cluster.ClientSessions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

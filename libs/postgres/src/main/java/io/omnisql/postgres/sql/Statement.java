@@ -61,6 +61,10 @@ public record Statement(
                             Trait.RESOURCES))
             .with(Footprint.of(Pin.Reason.UNREAD_CODE));
 
+    /** A FunctionCall message whose function the node does not know. */
+    public static final Statement UNKNOWN_FUNCTION =
+            of(Kind.OTHER, Set.of(Trait.TRANSACTION_IDS)).with(Footprint.of(Pin.Reason.UNREAD_CODE));
+
     /** The text of a Parse message without a statement. */
     public static final Statement EMPTY = of(Kind.SESSION, Set.of());
 
@@ -200,6 +204,16 @@ public record Statement(
     /** Whether it has the trait. */
     public boolean has(Trait trait) {
         return traits.contains(trait);
+    }
+
+    /** Whether it calls set_config, so that its parameters may be names of settings. */
+    public boolean callsSetConfig() {
+        return has(Trait.SET_CONFIG);
+    }
+
+    /** Whether it looks at the sessions or the prepared transactions of others. */
+    public boolean inspectsOthers() {
+        return has(Trait.SESSIONS_VIEW) || (has(Trait.NEEDS_PRIMARY) && names.words.has("pg_prepared_xacts"));
     }
 
     /** Whether it is a DEALLOCATE. That of all statements has the name {@code all}. */

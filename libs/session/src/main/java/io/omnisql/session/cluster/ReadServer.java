@@ -1,10 +1,10 @@
 package io.omnisql.session.cluster;
 
-import java.util.UUID;
-
 import io.omnisql.omnipaxos.NodeId;
-import org.jspecify.annotations.Nullable;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
 /** One run of a member's PostgreSQL, as the primary or a standby, at which a gateway's sessions read. Thread-safe; no method blocks. */
 public interface ReadServer {
     /** The member. */

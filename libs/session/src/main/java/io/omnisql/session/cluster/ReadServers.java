@@ -3,6 +3,7 @@ package io.omnisql.session.cluster;
 import io.omnisql.omnipaxos.NodeId;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+
 /** The servers among which a gateway spreads reads. Thread-safe; no method blocks. */
 public interface ReadServers {
     /** The server for a session that needs one; null if none takes reads. */

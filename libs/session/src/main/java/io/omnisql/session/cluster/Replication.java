@@ -1,10 +1,10 @@
 package io.omnisql.session.cluster;
 
-import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;

@@ -1,11 +1,11 @@
 package io.omnisql.session.code;
 
+import io.omnisql.postgres.sql.StoredCode;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.request.Errors;
 import io.omnisql.session.server.Server;
 import io.omnisql.session.server.Target;
 import io.omnisql.session.wire.Stages;
-import io.omnisql.postgres.sql.StoredCode;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;

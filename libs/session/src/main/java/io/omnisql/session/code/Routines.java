@@ -1,9 +1,9 @@
 package io.omnisql.session.code;
 
+import io.omnisql.postgres.sql.Statement;
 import io.omnisql.session.server.Script;
 import io.omnisql.session.server.SessionProbe;
 import io.omnisql.session.server.Target;
-import io.omnisql.postgres.sql.Statement;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,13 +1,6 @@
 package io.omnisql.session.idempotency;
 
 import io.omnisql.base.time.ClusterTime;
-import io.omnisql.session.leader.Control;
-import io.omnisql.session.request.Message;
-import io.omnisql.session.request.Request;
-import io.omnisql.session.server.Answer;
-import io.omnisql.session.server.Script;
-import io.omnisql.session.server.Target;
-import io.omnisql.session.state.Targets;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -17,6 +10,13 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.Superuser;
+import io.omnisql.session.leader.Control;
+import io.omnisql.session.request.Message;
+import io.omnisql.session.request.Request;
+import io.omnisql.session.server.Answer;
+import io.omnisql.session.server.Script;
+import io.omnisql.session.server.Target;
+import io.omnisql.session.state.Targets;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

@@ -2,15 +2,15 @@ package io.omnisql.session.idempotency;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.omnisql.session.request.Message;
-import io.omnisql.session.request.Prepared;
-import io.omnisql.session.request.Request;
-import io.omnisql.session.request.RequestReader;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Lexer;
 import io.omnisql.postgres.sql.Lexer.Token;
+import io.omnisql.session.request.Message;
+import io.omnisql.session.request.Prepared;
+import io.omnisql.session.request.Request;
+import io.omnisql.session.request.RequestReader;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;

@@ -2,13 +2,12 @@ package io.omnisql.session.idempotency;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.omnisql.postgres.sql.Statement;
 import io.omnisql.session.idempotency.RequestSettings.Kind;
 import io.omnisql.session.idempotency.RequestSettings.Value;
 import io.omnisql.session.server.Script;
 import io.omnisql.session.server.SessionProbe;
 import io.omnisql.session.state.SessionState;
-import io.omnisql.postgres.sql.Statement;
-import io.omnisql.postgres.sql.Statement.Trait;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -79,7 +78,7 @@ public final class SettingsProbe {
             if (statement.kind() == Statement.Kind.SET) {
                 names.add(statement.name().equals("schema") ? SEARCH_PATH : statement.name());
             } else if (statement.kind() == Statement.Kind.READ
-                    && statement.has(Trait.SET_CONFIG)
+                    && statement.callsSetConfig()
                     && statement.routines().isEmpty()) {
                 names.addAll(statement.names().footprint().unbound().settings());
             } else {

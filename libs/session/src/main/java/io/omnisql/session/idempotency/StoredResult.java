@@ -1,12 +1,12 @@
 package io.omnisql.session.idempotency;
 
-import io.omnisql.session.server.Script;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.BackendMessage.Column;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.session.server.Script;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

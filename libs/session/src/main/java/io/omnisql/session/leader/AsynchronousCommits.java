@@ -1,7 +1,7 @@
 package io.omnisql.session.leader;
 
-import io.omnisql.session.cluster.Primary;
 import io.omnisql.postgres.jdbc.Queries;
+import io.omnisql.session.cluster.Primary;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

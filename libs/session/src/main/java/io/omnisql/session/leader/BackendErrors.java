@@ -1,10 +1,10 @@
 package io.omnisql.session.leader;
 
-import io.omnisql.session.cluster.FailureCauses;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.session.cluster.FailureCauses;
 
 /** The errors for the {@link FailureCauses}. The node that runs the backend sends them in its place. */
 public final class BackendErrors {

@@ -1,11 +1,11 @@
 package io.omnisql.session.leader;
 
-import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.session.cluster.WatchedWrite;
 import io.vertx.core.buffer.Buffer;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

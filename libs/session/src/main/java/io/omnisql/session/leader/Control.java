@@ -1,11 +1,11 @@
 package io.omnisql.session.leader;
 
-import io.omnisql.session.plan.Guards;
-import io.omnisql.session.plan.Plan;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.ProtocolViolation;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.session.plan.Guards;
+import io.omnisql.session.plan.Plan;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.UUID;

@@ -1,5 +1,13 @@
 package io.omnisql.session.leader;
 
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Outbox;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.WrongGroup;
 import io.omnisql.session.cluster.FailureCauses;
 import io.omnisql.session.cluster.Primary;
 import io.omnisql.session.cluster.ReadGrant;
@@ -9,14 +17,6 @@ import io.omnisql.session.plan.Guards;
 import io.omnisql.session.request.Errors;
 import io.omnisql.session.wire.Link;
 import io.omnisql.session.wire.Stages;
-import io.omnisql.postgres.login.ReadLevel;
-import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.Frames;
-import io.omnisql.postgres.protocol.Outbox;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.protocol.SqlFailure;
-import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.protocol.WrongGroup;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

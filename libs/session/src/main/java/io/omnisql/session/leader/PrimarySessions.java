@@ -1,18 +1,18 @@
 package io.omnisql.session.leader;
 
-import io.omnisql.session.cluster.ClientSessions;
-import io.omnisql.session.cluster.Primary;
-import io.omnisql.session.cluster.Replication;
-import io.omnisql.session.cluster.ReadGrant;
-import io.omnisql.session.cluster.ReadRequest;
-import io.omnisql.session.wire.Link;
-import io.omnisql.session.wire.Sockets;
-import io.omnisql.session.wire.Stages;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.server.Names;
+import io.omnisql.session.cluster.ClientSessions;
+import io.omnisql.session.cluster.Primary;
+import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.ReadRequest;
+import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.wire.Link;
+import io.omnisql.session.wire.Sockets;
+import io.omnisql.session.wire.Stages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -1,9 +1,9 @@
 package io.omnisql.session.leader;
 
-import io.omnisql.session.memory.MemoryBudget;
-import io.omnisql.session.wire.Link;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.session.memory.MemoryBudget;
+import io.omnisql.session.wire.Link;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -1,14 +1,14 @@
 package io.omnisql.session.leader;
 
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Outbox;
+import io.omnisql.postgres.server.CrashReport;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.cluster.Standby;
 import io.omnisql.session.request.Errors;
 import io.omnisql.session.wire.Link;
 import io.omnisql.session.wire.Stages;
-import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.Frames;
-import io.omnisql.postgres.protocol.Outbox;
-import io.omnisql.postgres.server.CrashReport;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

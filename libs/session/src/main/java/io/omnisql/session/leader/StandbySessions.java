@@ -1,10 +1,10 @@
 package io.omnisql.session.leader;
 
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.cluster.Standby;
 import io.omnisql.session.wire.Link;
 import io.omnisql.session.wire.Sockets;
-import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

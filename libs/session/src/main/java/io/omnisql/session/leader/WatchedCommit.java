@@ -1,12 +1,12 @@
 package io.omnisql.session.leader;
 
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.server.Internals;
+import io.omnisql.session.cluster.WatchedWrite;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

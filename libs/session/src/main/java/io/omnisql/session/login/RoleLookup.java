@@ -2,14 +2,14 @@ package io.omnisql.session.login;
 
 import io.omnisql.base.hba.HbaRules;
 import io.omnisql.base.hba.RoleRules;
-import io.omnisql.session.cluster.Replication;
-import io.omnisql.session.cluster.ReadRequest;
-import io.omnisql.session.server.PrimaryQuery;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.login.Memberships;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.scram.ScramVerifier;
+import io.omnisql.session.cluster.ReadRequest;
+import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.server.PrimaryQuery;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.omnisql.session.plan;
 
-import io.omnisql.session.request.Errors;
 import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.session.request.Errors;
 import java.time.Duration;
 
 /** The time limits of a transaction block; zero stands for none. They count from its first run, although PostgreSQL's timers end with their backend. */

@@ -1,19 +1,25 @@
 package io.omnisql.session.plan;
 
-import io.omnisql.session.plan.Plan.Delivery;
-import io.omnisql.session.plan.Plan.Freshness;
-import io.omnisql.session.plan.SessionView.Mode;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.session.plan.Plan.Delivery;
+import io.omnisql.session.plan.Plan.Freshness;
+import io.omnisql.session.plan.SessionView.Mode;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** A plan that still lacks its {@link Guards}. */
-record Draft(Site site, ClientSettings settings, Freshness freshness, Delivery delivery, Effects named) {
+record Draft(
+        Site site,
+        ClientSettings settings,
+        Plan.Prerequisite prerequisite,
+        Freshness freshness,
+        Delivery delivery,
+        Effects named) {
     /** When answers wait until all earlier WAL is decided. A request has the highest step of what it does. */
     private enum Barrier {
         NEVER,
@@ -33,7 +39,7 @@ record Draft(Site site, ClientSettings settings, Freshness freshness, Delivery d
      */
     Plan.Run complete(List<Statement> statements, Footprint reached, SessionView session) {
         if (site == Site.STANDBY) {
-            return new Plan.Run(site, settings, freshness, delivery, Guards.NONE, named);
+            return new Plan.Run(site, settings, prerequisite, freshness, delivery, Guards.NONE, named);
         }
         Effects effects = reached.has(Trait.HIDDEN_WRITE) ? named.withQueriesAs(Effects.Commit.CALL) : named;
         Predicate<Trait> now = trait -> effects.has(trait) || reached.has(trait);
@@ -71,7 +77,7 @@ record Draft(Site site, ClientSettings settings, Freshness freshness, Delivery d
                                         || (delivery == Delivery.WATCHED && answersAfterCommit))),
                 commitsAsynchronously,
                 mayBeStale);
-        return new Plan.Run(site, settings, freshness, delivery, guards, effects);
+        return new Plan.Run(site, settings, prerequisite, freshness, delivery, guards, effects);
     }
 
     private static Barrier barrier(Predicate<Trait> does, boolean mayShowAnyWal) {

@@ -1,11 +1,11 @@
 package io.omnisql.session.plan;
 
-import io.omnisql.session.request.Request;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.session.request.Request;
 import java.util.Map;
 
 /** The settings {@code omnisql.*} under which a request runs, with its SET statements and hints. */

@@ -27,7 +27,13 @@ public sealed interface Plan {
      * @param guards what the leader must do for it; none at a standby
      */
     record Run(
-            Site site, ClientSettings settings, Freshness freshness, Delivery delivery, Guards guards, Effects effects)
+            Site site,
+            ClientSettings settings,
+            Prerequisite prerequisite,
+            Freshness freshness,
+            Delivery delivery,
+            Guards guards,
+            Effects effects)
             implements Plan {
         /** Whether the node keeps the start of the answer back, because it may get the whole answer in another way. */
         public boolean holdsAnswer() {
@@ -45,6 +51,15 @@ public sealed interface Plan {
                     && !guards.needsBarrier()
                     && (delivery == Delivery.WATCHED || !effects.mayCommit());
         }
+    }
+
+    /** What the node must have before it sends the request. Each step includes those before it. */
+    enum Prerequisite {
+        NOTHING,
+        /** The primary's stored code, if that is known to have changed. */
+        CURRENT_CODE,
+        /** The view pg_omnisql.sessions, which the node creates on demand. */
+        SESSIONS_VIEW
     }
 
     /** What must hold before the request runs. */

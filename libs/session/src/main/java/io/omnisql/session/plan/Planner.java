@@ -1,14 +1,5 @@
 package io.omnisql.session.plan;
 
-import io.omnisql.session.plan.ClusterView.Role;
-import io.omnisql.session.plan.Findings.Code;
-import io.omnisql.session.plan.Plan.Delivery;
-import io.omnisql.session.plan.Plan.Freshness;
-import io.omnisql.session.plan.SessionView.Mode;
-import io.omnisql.session.request.BlockEnd;
-import io.omnisql.session.request.Errors;
-import io.omnisql.session.request.PlainRequest;
-import io.omnisql.session.request.Request;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlError;
@@ -18,6 +9,15 @@ import io.omnisql.postgres.sql.Pin;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.session.plan.ClusterView.Role;
+import io.omnisql.session.plan.Findings.Code;
+import io.omnisql.session.plan.Plan.Delivery;
+import io.omnisql.session.plan.Plan.Freshness;
+import io.omnisql.session.plan.Plan.Prerequisite;
+import io.omnisql.session.plan.SessionView.Mode;
+import io.omnisql.session.request.Errors;
+import io.omnisql.session.request.PlainRequest;
+import io.omnisql.session.request.Request;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -83,7 +83,13 @@ public final class Planner {
             return own;
         }
         Plan.Run run = own instanceof Plan.Run next ? next : first;
-        return new Draft(first.site(), run.settings(), run.freshness(), Delivery.PLAIN, sent.then(part.executed()))
+        return new Draft(
+                        first.site(),
+                        run.settings(),
+                        first.prerequisite(),
+                        run.freshness(),
+                        Delivery.PLAIN,
+                        sent.then(part.executed()))
                 .complete(part.executed(), situation.code(Site.LEADER).behind(part.executed()), situation.session());
     }
 
@@ -122,7 +128,13 @@ public final class Planner {
         }
         Delivery delivery = hidesKeyedWrite ? Delivery.KEYED : deliveryOutsideBlock(isWatched);
         if (own == Site.LEADER && suits(own) && !(isWatched && cluster.hasLeader())) {
-            return new Draft(own, settings, ownFreshness(), hidesKeyedWrite ? delivery : Delivery.PLAIN, effects)
+            return new Draft(
+                            own,
+                            settings,
+                            prerequisite(),
+                            ownFreshness(),
+                            hidesKeyedWrite ? delivery : Delivery.PLAIN,
+                            effects)
                     .complete(request.executed(), reached, session);
         }
         return atLeader(
@@ -215,7 +227,23 @@ public final class Planner {
     }
 
     private Plan atStandby() {
-        return new Plan.Run(Site.STANDBY, settings, ownFreshness(), Delivery.PLAIN, Guards.NONE, executed);
+        return new Plan.Run(
+                Site.STANDBY, settings, prerequisite(), ownFreshness(), Delivery.PLAIN, Guards.NONE, executed);
+    }
+
+    /** BEGIN counts, because the node cannot read the code within a block. DDL does not, so that a restore does not read it at each step. */
+    private Prerequisite prerequisite() {
+        if (mentioned.has(Trait.SESSIONS_VIEW)) {
+            return Prerequisite.SESSIONS_VIEW;
+        }
+        boolean mayRunCode = executed.has(Kind.READ)
+                || executed.has(Kind.WRITE)
+                || executed.has(Kind.COPY_IN)
+                || executed.has(Kind.BEGIN)
+                || executed.has(Trait.OPAQUE)
+                || request.executed().stream()
+                        .anyMatch(statement -> !statement.routines().isEmpty());
+        return mayRunCode ? Prerequisite.CURRENT_CODE : Prerequisite.NOTHING;
     }
 
     private Freshness ownFreshness() {
@@ -234,7 +262,7 @@ public final class Planner {
         Freshness freshness = reads && (isBounded || settings.readLevel() == ReadLevel.LINEARIZABLE)
                 ? Freshness.CONFIRMED_LEADER
                 : reads && settings.notBefore() > 0 ? Freshness.NOT_BEFORE : Freshness.ANY;
-        return new Draft(Site.LEADER, settings, freshness, delivery, effects)
+        return new Draft(Site.LEADER, settings, prerequisite(), freshness, delivery, effects)
                 .complete(request.executed(), reached, session);
     }
 

@@ -1,14 +1,5 @@
 package io.omnisql.session.plan;
 
-import io.omnisql.session.plan.LostAttempt.Cause;
-import io.omnisql.session.plan.LostAttempt.Shown;
-import io.omnisql.session.plan.Plan.Delivery;
-import io.omnisql.session.plan.Step.Recheck;
-import io.omnisql.session.request.BlockEnd;
-import io.omnisql.session.request.Cleanups;
-import io.omnisql.session.request.Errors;
-import io.omnisql.session.request.PreparedStatements;
-import io.omnisql.session.request.Request;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
@@ -16,6 +7,13 @@ import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Pin;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.session.plan.LostAttempt.Cause;
+import io.omnisql.session.plan.LostAttempt.Shown;
+import io.omnisql.session.plan.Plan.Delivery;
+import io.omnisql.session.plan.Step.Recheck;
+import io.omnisql.session.request.Errors;
+import io.omnisql.session.request.PreparedStatements;
+import io.omnisql.session.request.Request;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -191,9 +189,11 @@ public final class RequestMachine {
         if (!mayHaveRun || transaction.site() != null) {
             return Recheck.NOTHING;
         }
-        return !isQueryInDoubt()
-                ? Recheck.SLOTS
-                : Repetition.canBeReadOnly(effects) ? Recheck.READ_ONLY_QUERY : Recheck.QUERY;
+        if (!isQueryInDoubt()) {
+            return Recheck.SLOTS;
+        }
+        boolean mayWriteLater = !request.isComplete();
+        return !mayWriteLater && Repetition.canBeReadOnly(effects) ? Recheck.READ_ONLY_QUERY : Recheck.QUERY;
     }
 
     /** The preparation has ended. */
@@ -288,6 +288,16 @@ public final class RequestMachine {
     /** The client or a timer has cancelled the request. It gets this error unless an attempt is answered first. */
     public void cancel(SqlError error) {
         cancellation = error;
+    }
+
+    /** Whether another attempt begins although the client is gone. One PostgreSQL would have committed the request by now. */
+    public boolean mustStart() {
+        return effects.endsTransaction();
+    }
+
+    /** Whether the running attempt goes on although the client is gone. A backend notices that only when it sends. */
+    public boolean mustRunOn(boolean hasSent) {
+        return effects.mayWrite() && !hasSent;
     }
 
     /** Whether {@link #cancel} was called. */

@@ -1,10 +1,10 @@
 package io.omnisql.session.plan;
 
-import io.omnisql.session.plan.SessionView.Mode;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.session.plan.SessionView.Mode;
 import java.util.List;
 import java.util.Set;
 

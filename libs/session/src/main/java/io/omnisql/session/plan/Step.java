@@ -1,9 +1,9 @@
 package io.omnisql.session.plan;
 
-import io.omnisql.session.request.Request;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.sql.Pin;
+import io.omnisql.session.request.Request;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,8 @@
 package io.omnisql.session.pool;
 
 import io.omnisql.admin.SessionList;
+import io.omnisql.postgres.login.Startup;
+import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.leader.Control;
 import io.omnisql.session.leader.PrimarySessions;
@@ -8,8 +10,6 @@ import io.omnisql.session.pool.BackendLimit.Place;
 import io.omnisql.session.pool.LoginFacts.Facts;
 import io.omnisql.session.wire.Link;
 import io.omnisql.session.wire.Stages;
-import io.omnisql.postgres.login.Startup;
-import io.omnisql.postgres.protocol.BackendMessage;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

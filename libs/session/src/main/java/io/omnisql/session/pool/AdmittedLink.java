@@ -1,8 +1,8 @@
 package io.omnisql.session.pool;
 
+import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.session.leader.Control;
 import io.omnisql.session.wire.Link;
-import io.omnisql.postgres.protocol.Frames;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

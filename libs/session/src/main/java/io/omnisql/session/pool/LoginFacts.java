@@ -1,8 +1,8 @@
 package io.omnisql.session.pool;
 
+import io.omnisql.postgres.scram.ScramVerifier;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.pool.ConnectionLimits.Limits;
-import io.omnisql.postgres.scram.ScramVerifier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;

@@ -1,5 +1,10 @@
 package io.omnisql.session.replay;
 
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.session.leader.Control;
 import io.omnisql.session.memory.MemoryBudget.Account;
 import io.omnisql.session.request.Message;
@@ -8,11 +13,6 @@ import io.omnisql.session.request.Prepared;
 import io.omnisql.session.request.PreparedStatements;
 import io.omnisql.session.request.Request;
 import io.omnisql.session.server.Answer;
-import io.omnisql.postgres.login.ClientSettings;
-import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.Frames;
-import io.omnisql.postgres.sql.Statement;
-import io.omnisql.postgres.sql.Statement.Kind;
 import io.vertx.core.buffer.Buffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

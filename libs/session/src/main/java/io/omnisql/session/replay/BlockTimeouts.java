@@ -1,10 +1,10 @@
 package io.omnisql.session.replay;
 
+import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.session.plan.BlockLimits;
 import io.omnisql.session.server.Answer;
 import io.omnisql.session.server.Script;
 import io.omnisql.session.server.Target;
-import io.omnisql.postgres.login.ClientSettings;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -33,7 +33,7 @@ public final class PreparedStatements {
     }
 
     @Nullable
-    Prepared get(String name) {
+    public Prepared get(String name) {
         return byName.get(name);
     }
 

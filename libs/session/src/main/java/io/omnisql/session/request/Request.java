@@ -87,25 +87,6 @@ public record Request(List<Message> messages, boolean isComplete, List<Statement
         return bytes;
     }
 
-    /** Whether it names the view pg_omnisql.sessions, which the node creates on demand. */
-    public boolean namesSessionsView() {
-        for (Statement statement : mentioned) {
-            if (statement.has(Statement.Trait.SESSIONS_VIEW)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** BEGIN counts, because the node cannot read the code within a block. DDL does not, so that a restore does not read it at each step. */
-    public boolean mayRunStoredCode() {
-        return executed.stream().anyMatch(statement -> switch (statement.kind()) {
-            case READ, WRITE, COPY_IN, BEGIN -> true;
-            default ->
-                statement.has(Statement.Trait.OPAQUE) || !statement.routines().isEmpty();
-        });
-    }
-
     /** Whether it runs {@code SHOW omnisql.applied_index}. */
     public boolean showsAppliedIndex() {
         for (Statement statement : executed) {

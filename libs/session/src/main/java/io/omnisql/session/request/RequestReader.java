@@ -1,6 +1,5 @@
 package io.omnisql.session.request;
 
-import io.omnisql.session.request.RequestMemory.Grant;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -8,11 +7,9 @@ import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.ProtocolViolation;
 import io.omnisql.postgres.sql.Classifier;
 import io.omnisql.postgres.sql.Dialect;
-import io.omnisql.postgres.sql.Footprint;
-import io.omnisql.postgres.sql.Pin;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
-import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.session.request.RequestMemory.Grant;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -31,9 +28,6 @@ public final class RequestReader {
 
     /** Drivers use FunctionCall for large objects. */
     private static final Statement FUNCTION_CALL = Statement.of(Kind.OTHER, Set.of());
-
-    private static final Statement OTHER_FUNCTION_CALL =
-            Statement.of(Kind.OTHER, Set.of(Trait.TRANSACTION_IDS)).with(Footprint.of(Pin.Reason.UNREAD_CODE));
 
     /** The object ids of the functions for large objects, which are the same in every PostgreSQL. */
     private static final Set<Integer> LARGE_OBJECT_FUNCTIONS =
@@ -259,7 +253,7 @@ public final class RequestReader {
 
     private static Statement functionCall(Buffer frame) {
         boolean isKnown = frame.length() >= BODY + Integer.BYTES && LARGE_OBJECT_FUNCTIONS.contains(frame.getInt(BODY));
-        return isKnown ? FUNCTION_CALL : OTHER_FUNCTION_CALL;
+        return isKnown ? FUNCTION_CALL : Statement.UNKNOWN_FUNCTION;
     }
 
     private Buffer copyData() {
@@ -314,7 +308,7 @@ public final class RequestReader {
         String portal = Messages.text(frame, BODY);
         String name = Messages.text(frame, BODY + portal.length() + 1);
         Statement statement = resolved(statement(name));
-        if (statement.has(Trait.SET_CONFIG)) {
+        if (statement.callsSetConfig()) {
             int formats = BODY + portal.length() + name.length() + 2;
             statement = statement
                     .boundTo(frame.toString(StandardCharsets.ISO_8859_1))

@@ -1,9 +1,9 @@
 package io.omnisql.session.server;
 
-import io.omnisql.session.pool.RoleFacts;
 import io.omnisql.postgres.client.SessionDefaults;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.session.pool.RoleFacts;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,13 +1,13 @@
 package io.omnisql.session.server;
 
 import io.omnisql.base.concurrent.Blocking;
-import io.omnisql.session.plan.Site;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.Superuser;
+import io.omnisql.session.plan.Site;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,5 +1,7 @@
 package io.omnisql.session.server;
 
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.session.cluster.ReadServer;
 import io.omnisql.session.cluster.Standby;
 import io.omnisql.session.cluster.Term;
@@ -7,8 +9,6 @@ import io.omnisql.session.leader.Control;
 import io.omnisql.session.plan.Site;
 import io.omnisql.session.wire.Link;
 import io.omnisql.session.wire.Sockets;
-import io.omnisql.omnipaxos.NodeId;
-import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -1,7 +1,8 @@
 package io.omnisql.session.server;
 
-import io.omnisql.session.cluster.ReadServers;
+import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.session.cluster.Primary;
+import io.omnisql.session.cluster.ReadServers;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.cluster.Standby;
 import io.omnisql.session.cluster.Term;
@@ -13,7 +14,6 @@ import io.omnisql.session.pool.Admission;
 import io.omnisql.session.wire.Link;
 import io.omnisql.session.wire.SocketLink;
 import io.omnisql.session.wire.Sockets;
-import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.Future;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +25,9 @@ public record Servers(Replication replication, PrimarySessions primary, Sockets 
         boolean hasTerm = term() != null && !excluded.contains(Site.LEADER);
         boolean hasStandby = replication.standby() != null && !excluded.contains(Site.STANDBY);
         Site own = hasStandby ? Site.STANDBY : hasTerm && replication.primary() != null ? Site.LEADER : null;
-        Role role =
-                replication.isReadReplica() ? Role.READ_REPLICA : replication.readServers() != null ? Role.GATEWAY : Role.MEMBER;
+        Role role = replication.isReadReplica()
+                ? Role.READ_REPLICA
+                : replication.readServers() != null ? Role.GATEWAY : Role.MEMBER;
         return new ClusterView(role, hasTerm && !replication.lacksLeader(), own);
     }
 

@@ -1,10 +1,6 @@
 package io.omnisql.session.server;
 
-import io.omnisql.session.cluster.Replication;
-import io.omnisql.session.leader.Control;
-import io.omnisql.session.plan.Site;
-import io.omnisql.session.request.Prepared;
-import io.omnisql.session.wire.Link;
+import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -12,6 +8,11 @@ import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.leader.Control;
+import io.omnisql.session.plan.Site;
+import io.omnisql.session.request.Prepared;
+import io.omnisql.session.wire.Link;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A PostgreSQL session for one client, on this node or behind the leader's node. Event loop only. */
 public final class Target {
+    /** A server gets this long for the node's own statements, however short the session's timeout is. */
+    public static final Duration CALL_MIN = Duration.ofSeconds(5);
+
     /** The node keeps at most this much of the answer to one of its calls. */
     public static final int ANSWER_BYTES_MAX = 4 << 20;
 
@@ -46,6 +50,12 @@ public final class Target {
 
         /** The target has ended. An open call fails afterwards. */
         default void lost(Target target, Loss loss) {}
+    }
+
+    /** The time that a server gets for the node's own statements. */
+    public static Duration callLimit(ClientSettings settings) {
+        Duration timeout = settings.timeout();
+        return timeout.compareTo(CALL_MIN) > 0 ? timeout : CALL_MIN;
     }
 
     /** The pool that counts a target. */

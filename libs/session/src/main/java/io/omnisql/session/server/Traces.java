@@ -3,7 +3,8 @@ package io.omnisql.session.server;
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
-import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.session.plan.PendingChanges;
+import io.omnisql.session.plan.SequenceUse;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +22,12 @@ public final class Traces {
     private static final Set<String> LASTING = Set.of("seed", STANDARD_STRINGS, Footprint.ANY_SETTING);
 
     private final Set<String> marks = new HashSet<>();
+    private final SequenceUse sequences = new SequenceUse();
     private boolean isPrivate;
     private boolean hasChangedSettings;
     private boolean hasPlannedFunctions;
 
     private boolean hasShownProcessId;
-    private boolean callsSequences;
     private boolean readsSequences;
     private boolean hasDrawn;
     private long drawnNanos;
@@ -36,15 +37,10 @@ public final class Traces {
         for (Statement statement : statements) {
             Kind kind = statement.kind();
             isPrivate |= kind == Kind.OTHER; // DDL may run code that it has just defined.
-            callsSequences |= statement.has(Trait.SEQUENCE);
-            if (statement.has(Trait.LAST_VALUE)) {
-                hasDrawn &= callsSequences; // A driver that asks for the id of an INSERT does so once.
-            }
-            boolean mayWrite = kind == Kind.WRITE || kind == Kind.COPY_IN || kind == Kind.OTHER;
-            if (mayWrite
-                    || statement.has(Trait.SEQUENCE)
-                    || !statement.routines().isEmpty()) {
-                mayHaveDrawn();
+            switch (sequences.add(statement)) {
+                case DRAWS -> mayHaveDrawn();
+                case ASKS -> hasDrawn = false;
+                case NONE -> {}
             }
             if (kind == Kind.SET) {
                 addSetting(statement.name(), statement.value());
@@ -54,12 +50,11 @@ public final class Traces {
 
     /** The statements have run, and have done this themselves or through stored code. */
     public void add(PendingChanges changes) {
-        hasShownProcessId |= changes.has(Trait.PROCESS_ID);
-        readsSequences |= changes.has(Trait.LAST_VALUE);
-        isPrivate |=
-                hasShownProcessId || changes.pin() != null || changes.mayHaveResources() || changes.has(Trait.COMPILED);
+        hasShownProcessId |= changes.showsProcessId();
+        readsSequences |= changes.readsSequences();
+        isPrivate |= changes.needsPrivateBackend();
         hasChangedSettings |= changes.isKnown();
-        hasPlannedFunctions |= changes.has(Trait.PLANNED);
+        hasPlannedFunctions |= changes.leavesPlans();
         changes.localSettings().forEach(name -> addSetting(name, null));
     }
 

@@ -1,14 +1,14 @@
 package io.omnisql.session.sharing;
 
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.session.leader.Control;
 import io.omnisql.session.pool.Ticket;
 import io.omnisql.session.pool.Urgency;
 import io.omnisql.session.server.Target;
 import io.omnisql.session.state.Targets;
 import io.omnisql.session.wire.Stages;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.protocol.SqlFailure;
-import io.omnisql.postgres.protocol.SqlState;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package io.omnisql.session.sharing;
 
+import io.omnisql.postgres.login.Startup;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.plan.Site;
 import io.omnisql.session.pool.Ticket;
@@ -14,9 +17,6 @@ import io.omnisql.session.state.LastStatement;
 import io.omnisql.session.state.LoginPassword;
 import io.omnisql.session.state.SessionState;
 import io.omnisql.session.state.Targets;
-import io.omnisql.postgres.login.Startup;
-import io.omnisql.postgres.protocol.Messages;
-import io.omnisql.postgres.protocol.SqlFailure;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

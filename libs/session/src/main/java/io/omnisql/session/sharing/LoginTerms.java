@@ -1,11 +1,11 @@
 package io.omnisql.session.sharing;
 
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.session.pool.RoleFacts;
 import io.omnisql.session.server.Answer;
 import io.omnisql.session.server.Origin;
 import io.omnisql.session.state.LoginDefaults;
 import io.omnisql.session.state.LoginPassword;
-import io.omnisql.postgres.protocol.SqlFailure;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Locale;

@@ -1,11 +1,11 @@
 package io.omnisql.session.state;
 
+import io.omnisql.postgres.sql.Statement;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.plan.Site;
 import io.omnisql.session.server.Script;
 import io.omnisql.session.server.Target;
 import io.omnisql.session.wire.Stages;
-import io.omnisql.postgres.sql.Statement;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

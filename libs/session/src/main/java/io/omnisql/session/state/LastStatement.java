@@ -1,5 +1,11 @@
 package io.omnisql.session.state;
 
+import io.omnisql.postgres.log.Secrets;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.sql.Dialect;
+import io.omnisql.postgres.sql.Lexer;
+import io.omnisql.postgres.sql.Statement;
 import io.omnisql.session.pool.Urgency;
 import io.omnisql.session.request.Message;
 import io.omnisql.session.request.PlainRequest;
@@ -7,13 +13,6 @@ import io.omnisql.session.request.Prepared;
 import io.omnisql.session.request.PreparedStatements;
 import io.omnisql.session.request.RequestReader;
 import io.omnisql.session.server.Script;
-import io.omnisql.postgres.log.Secrets;
-import io.omnisql.postgres.protocol.Frames;
-import io.omnisql.postgres.protocol.Messages;
-import io.omnisql.postgres.sql.Dialect;
-import io.omnisql.postgres.sql.Lexer;
-import io.omnisql.postgres.sql.Statement;
-import io.omnisql.postgres.sql.Statement.Trait;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -178,9 +177,7 @@ public final class LastStatement {
         }
         boolean intervenes = statement != null
                 && statement.kind() == Statement.Kind.READ
-                && (!Collections.disjoint(statement.routines(), SIGNALS)
-                        || statement.has(Trait.SESSIONS_VIEW)
-                        || (statement.has(Trait.NEEDS_PRIMARY) && tokens().contains("pg_prepared_xacts")));
+                && (!Collections.disjoint(statement.routines(), SIGNALS) || statement.inspectsOthers());
         return intervenes ? Urgency.INTERVENES : Urgency.NONE;
     }
 

@@ -1,9 +1,9 @@
 package io.omnisql.session.state;
 
-import io.omnisql.session.pool.RoleFacts.Default;
-import io.omnisql.session.server.SessionProbe;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.session.pool.RoleFacts.Default;
+import io.omnisql.session.server.SessionProbe;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

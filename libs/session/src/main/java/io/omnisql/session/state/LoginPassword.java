@@ -1,9 +1,9 @@
 package io.omnisql.session.state;
 
-import io.omnisql.session.pool.RoleFacts;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.scram.ScramVerifier;
+import io.omnisql.session.pool.RoleFacts;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,8 @@
 package io.omnisql.session.state;
 
-import io.omnisql.session.request.Prepared;
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Statement;
-import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.session.request.Prepared;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +102,7 @@ public final class ParseSettings {
             }
             default -> hasRunCode = true;
         }
-        if (statement.has(Trait.SET_CONFIG)) {
+        if (statement.callsSetConfig()) {
             statement.names().footprint().unbound().localSettings().forEach(name -> set(name, null));
         }
     }

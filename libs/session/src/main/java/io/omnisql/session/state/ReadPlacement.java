@@ -1,9 +1,11 @@
 package io.omnisql.session.state;
 
-import io.omnisql.session.cluster.ReadServer;
-import io.omnisql.session.cluster.ReadServers;
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.session.cluster.ReadGrant;
 import io.omnisql.session.cluster.ReadRequest;
+import io.omnisql.session.cluster.ReadServer;
+import io.omnisql.session.cluster.ReadServers;
 import io.omnisql.session.plan.ClusterView;
 import io.omnisql.session.plan.Plan;
 import io.omnisql.session.plan.Site;
@@ -11,8 +13,6 @@ import io.omnisql.session.pool.Tie;
 import io.omnisql.session.server.Server;
 import io.omnisql.session.server.Servers;
 import io.omnisql.session.server.Target;
-import io.omnisql.postgres.login.ClientSettings;
-import io.omnisql.postgres.login.ReadLevel;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -64,7 +64,8 @@ public final class ReadPlacement {
         }
         Target standby = targets.get(Site.STANDBY);
         if (chosen != null && chosen.standby() != null) {
-            earlierIndex = Math.max(earlierIndex, state.seenIndex()); // It may have read at the primary meanwhile.
+            earlierIndex =
+                    Math.max(earlierIndex, state.position().seenIndex()); // It may have read at the primary meanwhile.
         }
         if (standby != null && state.tieTo(standby) != Tie.NONE) {
             return false; // If it takes no reads, the request goes to the primary.
@@ -80,13 +81,13 @@ public final class ReadPlacement {
         if (next == null) {
             return false;
         }
-        earlierIndex = Math.max(readIndex(), state.seenIndex());
+        earlierIndex = Math.max(readIndex(), state.position().seenIndex());
         chosen = next;
         if (standby != null) {
             standby.close(true);
         }
         if (next.standby() != null) {
-            state.useStandbyOf(next.node(), targets.databaseId());
+            state.code().useStandbyOf(next.node(), targets.databaseId());
         }
         return true;
     }
@@ -116,6 +117,7 @@ public final class ReadPlacement {
             return servers.replication().awaitRead(read);
         }
         long index = Math.max(read.notBefore(), earlierIndex);
-        return Objects.requireNonNull(chosen).await(new ReadRequest(read.level(), index, read.maxStaleness(), read.deadlineNanos()));
+        return Objects.requireNonNull(chosen)
+                .await(new ReadRequest(read.level(), index, read.maxStaleness(), read.deadlineNanos()));
     }
 }

@@ -1,25 +1,5 @@
 package io.omnisql.session.state;
 
-import io.omnisql.session.code.CodeCache;
-import io.omnisql.session.code.CodeCaches;
-import io.omnisql.session.plan.EffectiveSettings;
-import io.omnisql.session.plan.SessionChanges;
-import io.omnisql.session.plan.SessionView;
-import io.omnisql.session.plan.SessionView.Mode;
-import io.omnisql.session.plan.Site;
-import io.omnisql.session.pool.Tie;
-import io.omnisql.session.replay.BlockJournal;
-import io.omnisql.session.request.Errors;
-import io.omnisql.session.request.Message;
-import io.omnisql.session.request.PlainRequest;
-import io.omnisql.session.request.Prepared;
-import io.omnisql.session.request.PreparedStatements;
-import io.omnisql.session.request.Request;
-import io.omnisql.session.server.Origin;
-import io.omnisql.session.server.PendingChanges;
-import io.omnisql.session.server.Script;
-import io.omnisql.session.server.SessionProbe;
-import io.omnisql.session.server.Target;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.SqlError;
@@ -28,19 +8,34 @@ import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Pin;
 import io.omnisql.postgres.sql.Statement;
-import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.postgres.sql.StoredCode;
+import io.omnisql.session.code.CodeCache;
+import io.omnisql.session.code.CodeCaches;
+import io.omnisql.session.code.SessionCode;
+import io.omnisql.session.plan.EffectiveSettings;
+import io.omnisql.session.plan.PendingChanges;
+import io.omnisql.session.plan.SessionChanges;
+import io.omnisql.session.plan.SessionView;
+import io.omnisql.session.plan.SessionView.Mode;
+import io.omnisql.session.plan.Site;
+import io.omnisql.session.plan.Survey;
+import io.omnisql.session.pool.Tie;
+import io.omnisql.session.replay.BlockJournal;
+import io.omnisql.session.request.PlainRequest;
+import io.omnisql.session.request.PreparedStatements;
+import io.omnisql.session.server.Origin;
+import io.omnisql.session.server.Script;
+import io.omnisql.session.server.SessionProbe;
+import io.omnisql.session.server.Target;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +45,6 @@ import org.jspecify.annotations.Nullable;
  * vanish at any time. Event loop only.
  */
 public final class SessionState {
-    private static final String FIND_SLOT = """
-            SELECT true FROM pg_catalog.pg_replication_slots WHERE database OPERATOR(pg_catalog.=) pg_catalog.current_database() LIMIT 1""";
     private static final int SETTING_BYTES = 64;
     private static final Duration SURVEY_MAX = Duration.ofSeconds(30);
     private static final String KEY = ClientSettings.PREFIX + ClientSettings.IDEMPOTENCY_KEY;
@@ -59,8 +52,10 @@ public final class SessionState {
 
     private final PreparedStatements statements;
     private final ClientSettings defaults;
-    private final CodeCaches allCaches;
-    private final Map<Site, CodeCache> caches = new EnumMap<>(Site.class);
+    private final StatementCopies copies;
+    private final SessionCode code;
+    private final ReadPosition position = new ReadPosition();
+    private final ReportedSettings reported = new ReportedSettings();
     private final PendingChanges pending = new PendingChanges();
     private final ParseSettings parseSettings = new ParseSettings();
     private final RealSettings realSettings = new RealSettings();
@@ -76,12 +71,6 @@ public final class SessionState {
     /** With the SET statements of the open transaction. */
     private ClientSettings inTransaction;
 
-    /** The settings that PostgreSQL reports by itself. */
-    private final Map<String, String> reported = new HashMap<>();
-    /** The values that the client still knows for those whose reports have not reached it. */
-    private final Map<String, String> unconfirmedReports = new HashMap<>();
-
-    private final Map<String, String> reportedBeforeBlock = new HashMap<>();
     private Dialect dialect = Dialect.STANDARD;
     private @Nullable Site holder;
     /** Set after code with unknown effects. */
@@ -97,22 +86,17 @@ public final class SessionState {
     /** The target that the session has used before the last one, while it still has that. */
     private @Nullable Target former;
 
-    private boolean hasLastAllStatements = true;
-    /** Whether the last target has refused a prepared statement. */
-    private boolean hasRefusedStatements;
-
     private long settingsBytes;
-    private long writtenIndex;
-    private long seenIndex;
 
     /** @param defaults the node's own defaults */
     public SessionState(PreparedStatements statements, ClientSettings defaults, CodeCaches allCaches) {
         this.statements = statements;
-        this.allCaches = allCaches;
+        this.copies = new StatementCopies(statements, parseSettings);
         this.defaults = defaults;
         this.initial = defaults;
         this.settings = defaults;
         this.inTransaction = defaults;
+        this.code = new SessionCode(allCaches, this::isPinning);
     }
 
     /** Takes the first target's settings. Throws {@link SqlFailure} if the role or the database has an invalid one. */
@@ -125,15 +109,7 @@ public final class SessionState {
         initial = settings;
         last = first.target();
         home = last.server().servers().replication().isReadReplica() ? Site.STANDBY : Site.LEADER;
-        String database = Origin.of(first.greeting()).database();
-        for (Site site : Site.values()) {
-            caches.put(site, allCaches.of(database, site));
-        }
-    }
-
-    /** At a gateway: the session's standby is that of this member from now on. */
-    void useStandbyOf(NodeId member, String database) {
-        caches.put(Site.STANDBY, allCaches.of(database, member));
+        code.start(Origin.of(first.greeting()).database());
     }
 
     /** The session for the planner. */
@@ -177,19 +153,24 @@ public final class SessionState {
         return statements;
     }
 
+    /** The prepared statements at the session's targets. */
+    public StatementCopies copies() {
+        return copies;
+    }
+
+    /** The stored code of the session's database. */
+    public SessionCode code() {
+        return code;
+    }
+
+    /** How far the session has written and read. */
+    public ReadPosition position() {
+        return position;
+    }
+
     /** The settings under which PostgreSQL reads the session's next statement. */
     public ParseSettings parseSettings() {
         return parseSettings;
-    }
-
-    /** Brings the node's knowledge of the stored code up to date. Usually it is, and the future is complete. */
-    public Future<StoredCode> readCode(Target idle) {
-        CodeCache cache = cache(idle.site());
-        // Without pinning, a role that may not read the catalog can move too.
-        return cache.read(idle)
-                .recover(failure -> settings.isPinning() || idle.loss() != null || Errors.isDatabaseReplaced(failure)
-                        ? Future.failedFuture(failure)
-                        : Future.succeededFuture(cache.latest()));
     }
 
     /**
@@ -197,7 +178,7 @@ public final class SessionState {
      * so it must not come from code that is gone.
      */
     public Future<?> readCodeAhead(Target idle, List<Statement> planned, Duration limit) {
-        CodeCache cache = cache(Site.LEADER);
+        CodeCache cache = code.cache(Site.LEADER);
         boolean wouldPin =
                 pin == null && isPinning() && cache.latest().behind(planned).pin() != null;
         return pending.hasDeferred() ? cache.read(idle) : cache.readAhead(idle, !wouldPin, limit);
@@ -208,29 +189,6 @@ public final class SessionState {
         isStateLost |= SessionChanges.areNamed(statements, view());
     }
 
-    /** The stored code of this site's server, as it was last read. */
-    public StoredCode latestCode(Site site) {
-        return cache(site).latest();
-    }
-
-    /** Whether the node has the code that this target's last request has seen. */
-    public boolean knowsCodeAt(Target target) {
-        return cache(target.site()).current(target) != null;
-    }
-
-    /** Whether the database may have replication slots at this primary. Only then does it read the current code. */
-    public Future<Boolean> readCodeIfSlotsExist(Target idle, Duration limit) {
-        return idle.call(Script.readCommitted().add(FIND_SLOT).end(), 1, limit)
-                .map(answer -> answer.rows().isEmpty())
-                .otherwise(false) // The role may lack the privilege.
-                .compose(hasNone ->
-                        hasNone ? Future.succeededFuture(false) : readCode(idle).map(true));
-    }
-
-    private CodeCache cache(Site site) {
-        return Objects.requireNonNull(caches.get(site));
-    }
-
     /** How PostgreSQL reads the session's next text. */
     public Dialect dialect() {
         return dialect;
@@ -238,7 +196,7 @@ public final class SessionState {
 
     /** The session's application_name. PostgreSQL keeps it in ASCII. */
     public String applicationName() {
-        return reported.getOrDefault("application_name", "");
+        return reported.values().getOrDefault("application_name", "");
     }
 
     /** The session's idle_session_timeout; zero for none. */
@@ -262,7 +220,7 @@ public final class SessionState {
 
     /** Whether the client has asked this target for its process id. */
     public boolean hasAskedForProcessId(Target target) {
-        return target.traces().hasShownProcessId() || pending.has(Trait.PROCESS_ID);
+        return target.traces().hasShownProcessId() || pending.showsProcessId();
     }
 
     /** Whether the session still has the backend of its last request. */
@@ -339,7 +297,7 @@ public final class SessionState {
 
     /** Whether the open transaction may hold a session lock, which a rollback does not release. */
     public boolean mayHaveNewLock() {
-        return pending.has(Trait.SESSION_LOCK);
+        return pending.mayHaveSessionLock();
     }
 
     /** Whether statements have run whose stored code the node knows only as it was earlier. */
@@ -355,22 +313,6 @@ public final class SessionState {
         return pending.dropReport();
     }
 
-    /** An applied index that covers the session's writes. */
-    public long writtenIndex() {
-        return writtenIndex;
-    }
-
-    /** An applied index that covers what the session has written or read at the leader. */
-    public long seenIndex() {
-        return seenIndex;
-    }
-
-    /** A request at the leader has ended at this applied index. */
-    public void saw(long index, boolean hasWritten) {
-        seenIndex = Math.max(seenIndex, index);
-        writtenIndex = hasWritten ? seenIndex : writtenIndex;
-    }
-
     /** The value that SHOW returns for a setting {@code omnisql.*} with this text in PostgreSQL. */
     public String shown(String name, String text) {
         try {
@@ -383,7 +325,7 @@ public final class SessionState {
     /** Whether this idle target has the session's state, and the node has nothing to ask it. */
     public boolean isSettledAt(Target target) {
         return isAt(target)
-                && hasLastAllStatements
+                && copies.isComplete()
                 && !isSurveyMissing
                 && pending.isEmpty()
                 && target.settings().equals(changed);
@@ -394,15 +336,10 @@ public final class SessionState {
      * the session.
      */
     public boolean isHarmlessAt(Target target, Statement statement) {
-        StoredCode code = cache(target.site()).current(target);
-        return code != null
-                && !hasRefusedStatements
-                && target.traces().covers(code.behind(statement.names().words()));
-    }
-
-    /** Whether a transaction can begin at this target without {@link #readCodeAhead}. */
-    public boolean knowsCodeAhead(Target target) {
-        return target.site() != Site.LEADER || !cache(Site.LEADER).mayBeOutdated(target, true);
+        StoredCode known = code.current(target);
+        return known != null
+                && !copies.hasRefused()
+                && target.traces().covers(known.behind(statement.names().words()));
     }
 
     /** A request whose statement {@link #isHarmlessAt} this target has succeeded. */
@@ -411,12 +348,12 @@ public final class SessionState {
             pending.addHarmless();
         }
         if (request.replacesUnnamedStatement()) {
-            prepared(target, "", request.definition());
+            copies.prepared(target, "", request.definition());
         }
         if (!request.isRead()) {
             target.traces().mayHaveDrawn();
         }
-        saw(target.appliedIndex(), !isInBlock && !request.isRead());
+        position.saw(target.appliedIndex(), !isInBlock && !request.isRead());
     }
 
     /** The statements are about to run at this target. */
@@ -424,7 +361,7 @@ public final class SessionState {
         target.traces().add(executed);
         pending.add(executed);
         // The code is looked up again after the request. By then this or another session may have replaced it.
-        pending.add(latestCode(target.site()).behind(executed));
+        pending.add(code.latest(target.site()).behind(executed));
     }
 
     /** A statement has failed with this SQLSTATE. */
@@ -437,7 +374,7 @@ public final class SessionState {
     /** The statements of a request have run at this target, or may have committed there. */
     public void executed(Target target) {
         if (pending.hasRunning()) {
-            pending.lookUp(cache(target.site()).current(target));
+            pending.lookUp(code.current(target));
         }
         adoptPin(target);
     }
@@ -450,12 +387,12 @@ public final class SessionState {
             isStateLost |= target.site() != home || target.loss() != null;
         }
         // The code was defined after the node had chosen the standby.
-        isStateLost |= isPinning() && target.site() == Site.STANDBY && pending.has(Trait.ADVISORY_LOCK);
+        isStateLost |= isPinning() && target.site() == Site.STANDBY && pending.usesAdvisoryLocks();
     }
 
     /** DISCARD ALL has succeeded, so the client relies on no earlier state. */
     public void discardedAll(Target target) {
-        deallocatedAll(target);
+        copies.deallocatedAll(target);
         pin = null;
     }
 
@@ -465,7 +402,7 @@ public final class SessionState {
         try {
             inTransaction = EffectiveSettings.after(set, inTransaction, initial).strongerOf(inTransaction);
         } catch (SqlFailure invalid) {
-            pending.add(Trait.OWN_SETTINGS); // The survey warns the client.
+            pending.addInvalidSetting();
         }
     }
 
@@ -473,8 +410,6 @@ public final class SessionState {
     public boolean reported(String name, String value) {
         String earlier = reported.put(name, value);
         if (earlier != null && !earlier.equals(value)) {
-            unconfirmedReports.putIfAbsent(name, earlier);
-            reportedBeforeBlock.putIfAbsent(name, earlier);
             pending.addReport();
         }
         reportsChanged();
@@ -482,13 +417,13 @@ public final class SessionState {
     }
 
     private void reportsChanged() {
-        dialect = Dialect.of(reported);
+        dialect = Dialect.of(reported.values());
         settingsChanged();
     }
 
     private void settingsChanged() {
-        parseSettings.update(reported, changed);
-        settingsBytes = bytesOf(changed) + bytesOf(reported) + bytesOf(basics);
+        parseSettings.update(reported.values(), changed);
+        settingsBytes = bytesOf(changed) + bytesOf(reported.values()) + bytesOf(basics);
     }
 
     private static long bytesOf(Map<String, String> values) {
@@ -499,106 +434,10 @@ public final class SessionState {
         return bytes;
     }
 
-    /** PostgreSQL has defined a statement at this target, or has dropped it if the definition is null. */
-    public void prepared(Target target, String name, @Nullable Prepared definition) {
-        statements.set(name, definition);
-        if (definition != null) {
-            parseSettings.prepared(name, definition);
-        }
-        Prepared _ = definition == null
-                ? target.statements().remove(name)
-                : target.statements().put(name, definition);
-        recountRefused(target);
-    }
-
-    /** Whether a target that has got the session's state may lack a prepared statement. */
-    public boolean hasRefusedStatements() {
-        return hasRefusedStatements;
-    }
-
-    /** Whether the session has a prepared statement of this name that the target lacks. */
-    public boolean isRefusedAt(Target target, String name) {
-        Prepared definition = statements.all().get(name);
-        return definition != null && !definition.equals(target.statements().get(name));
-    }
-
-    /**
-     * Gives the target a statement that it {@link #isRefusedAt has refused}. The result is the error if it refuses again. Without an
-     * error the target lacks the statement only if its result types have changed.
-     *
-     * @param start what precedes a request at this target
-     */
-    public Future<Optional<SqlError>> prepareAgain(
-            Target target, String name, Buffer start, boolean isInBlock, Duration limit) {
-        Prepared definition = Objects.requireNonNull(statements.all().get(name));
-        return StateCopy.statement(target, Map.entry(name, definition), start, isInBlock, limit)
-                .andThen(_ -> recountRefused(target));
-    }
-
-    /** Lets a DEALLOCATE succeed for a statement that the target {@link #isRefusedAt has refused}. */
-    public Future<?> prepareDeallocation(Target target, String name, Duration limit) {
-        hasLastAllStatements = false;
-        return StateCopy.placeholder(target, name, limit);
-    }
-
-    private void recountRefused(Target target) {
-        hasRefusedStatements = hasRefusedStatements && !target.statements().equals(statements.all());
-    }
-
-    /** The node has answered this request itself. The next target gets the statements that it has defined or dropped. */
-    public void answeredWithoutTarget(Request request) {
-        for (Message message : request.messages()) {
-            String changedName = message.changedStatement();
-            if (changedName != null) {
-                statements.set(changedName, message.prepared());
-            }
-            if (message.executes()) {
-                message.statements().stream().filter(Statement::isDeallocation).forEach(this::deallocate);
-            }
-        }
-        hasLastAllStatements = false;
-    }
-
-    private void deallocate(Statement deallocation) {
-        if (deallocation.name().equals("all")) {
-            statements.removeNamed();
-        } else {
-            statements.set(deallocation.name(), null);
-        }
-    }
-
-    /** The node has failed this request itself. It still drops the statements that it closes, and the unnamed one that it was to replace. */
-    public void closedWithoutTarget(Request request) {
-        for (Message message : request.messages()) {
-            String name = message.name();
-            if (name != null && (message.type() == 'C' || (message.type() == 'P' && name.isEmpty()))) {
-                statements.set(name, null);
-                hasLastAllStatements = false;
-            }
-        }
-    }
-
-    /** PostgreSQL has dropped all named statements at this target. */
-    public void deallocatedAll(Target target) {
-        statements.removeNamed();
-        target.statements().keySet().removeIf(name -> !name.isEmpty());
-        recountRefused(target);
-    }
-
     /** The client has got all answers so far. */
     public void confirm() {
-        Target unused = former;
-        if (unused != null) { // It would keep definitions in memory that no longer count.
-            statements
-                    .unconfirmed()
-                    .forEach(name -> unused.statements()
-                            .computeIfPresent(
-                                    name,
-                                    (_, known) ->
-                                            known.equals(statements.all().get(name)) ? known : Prepared.OBSOLETE));
-        }
-        statements.confirm();
-        unconfirmedReports.clear();
+        copies.confirm(former);
+        reported.confirm();
     }
 
     /** The client will not get the answers since the last {@link #confirm}, and their transaction is gone. */
@@ -614,17 +453,14 @@ public final class SessionState {
 
     /** The client will not get the answers since the last {@link #confirm}. */
     public void forgetAnswers() {
-        statements.rollBack();
-        reported.putAll(unconfirmedReports);
+        copies.rollBack();
+        reported.forgetUnconfirmed();
         reportsChanged();
-        hasLastAllStatements = false;
     }
 
     /** Returns the reported settings that a block has changed, with their values before it, and goes back to these values. */
     public Map<String, String> revertReports() {
-        Map<String, String> reverted = Map.copyOf(reportedBeforeBlock);
-        reportedBeforeBlock.clear();
-        reported.putAll(reverted);
+        Map<String, String> reverted = reported.revert();
         reportsChanged();
         return reverted;
     }
@@ -658,7 +494,7 @@ public final class SessionState {
 
     /** Whether the client knows these values for the settings that PostgreSQL reports. The node answers for the others itself. */
     public boolean hasReported(Map<String, String> reports) {
-        return reports.entrySet().containsAll(reported.entrySet());
+        return reports.entrySet().containsAll(reported.values().entrySet());
     }
 
     /** A write has used the idempotency key. The targets follow when they are used next. */
@@ -679,39 +515,26 @@ public final class SessionState {
     public Future<Void> copyTo(Target target, boolean mustBeReadOnly, Duration limit) {
         Map<String, String> wanted = mustBeReadOnly ? with(changed, SessionProbe.READ_ONLY, "on") : changed;
         Future<Void> copied = StateCopy.settings(target, wanted, limit);
-        if (isAt(target) && hasLastAllStatements) {
+        if (isAt(target) && copies.isComplete()) {
             return copied;
         }
-        return copied.compose(ignored -> StateCopy.statements(target, statements.all(), limit))
-                .onSuccess(ignored -> {
-                    former = !isAt(target) && hasLastBackend() ? last : target.equals(former) ? null : former;
-                    last = target;
-                    hasLastAllStatements = true;
-                    hasRefusedStatements = !target.statements().equals(statements.all());
-                });
-    }
-
-    /** Gives a target that has the session's state the prepared statements with which the recorded block has begun. */
-    public Future<Void> prepareReplay(Target target, BlockJournal journal, Duration limit) {
-        Map<String, Prepared> before = new HashMap<>(statements.all());
-        journal.statementsBefore().forEach((name, definition) -> before.compute(name, (_, _) -> definition));
-        return StateCopy.statements(target, before, limit);
+        return copied.compose(_ -> copies.copyTo(target, limit)).onSuccess(ignored -> {
+            former = !isAt(target) && hasLastBackend() ? last : target.equals(former) ? null : former;
+            last = target;
+        });
     }
 
     /** The recorded block has run again at this target, with the same answers. */
     public void replayed(Target target, BlockJournal journal, ClientSettings inBlock) {
-        for (String name : journal.statementsBefore().keySet()) {
-            Prepared _ =
-                    target.statements().compute(name, (_, _) -> statements.all().get(name));
-        }
+        copies.replayed(target, journal);
         List<Statement> executed = journal.executed();
         executing(target, executed);
         executed(target);
-        if (!reportedBeforeBlock.isEmpty()) {
+        if (reported.haveChangedInBlock()) {
             pending.addReport();
         }
         inTransaction = inBlock;
-        saw(target.appliedIndex(), false);
+        position.saw(target.appliedIndex(), false);
     }
 
     /** Whether a statement or a function since the last survey is known to change the session. */
@@ -735,11 +558,11 @@ public final class SessionState {
      */
     public @Nullable Future<List<SqlError>> transactionEnded(Target target) {
         inTransaction = settings;
-        reportedBeforeBlock.clear();
+        reported.transactionEnded();
         if (!pending.isLookUpDue() && !isSurveyMissing) {
             return survey(target);
         }
-        return readCode(target).compose(code -> surveyDeferred(target, code));
+        return code.read(target).compose(read -> surveyDeferred(target, read));
     }
 
     /** Whether the session may use this target only after {@link #prepareMove}. */
@@ -750,7 +573,7 @@ public final class SessionState {
     /** Finds out whether earlier statements have left state at the last target. The session may be pinned or lost afterwards. */
     public Future<?> prepareMove(Target next) {
         Target origin = Objects.requireNonNull(last);
-        return readCode(next).compose(code -> surveyDeferred(origin, code)).andThen(surveyed -> {
+        return code.read(next).compose(read -> surveyDeferred(origin, read)).andThen(surveyed -> {
             if (surveyed.succeeded() || (next.loss() != null && pending.hasDeferred())) {
                 return;
             }
@@ -759,8 +582,8 @@ public final class SessionState {
         });
     }
 
-    private Future<List<SqlError>> surveyDeferred(Target target, StoredCode code) {
-        pending.lookUpDeferred(code);
+    private Future<List<SqlError>> surveyDeferred(Target target, StoredCode read) {
+        pending.lookUpDeferred(read);
         adoptPin(target);
         if (target.loss() != null && !pending.isKnown()) {
             pending.clear();
@@ -769,29 +592,28 @@ public final class SessionState {
     }
 
     private @Nullable Future<List<SqlError>> survey(Target target) {
-        boolean hasUnknownCode = pending.pin() != null;
-        // Nothing of a pinned session is copied, so the basics suffice until a statement may have turned pinning off.
-        boolean forAll =
-                isSurveyMissing || pending.has(Trait.OPAQUE) || (pin == null ? hasUnknownCode : pending.isKnown());
-        boolean resets = pending.has(Trait.RESETS) && !changed.isEmpty();
-        boolean forSettings = pending.has(Trait.SETTINGS)
-                || forAll
-                || (resets && !changed.keySet().stream().allMatch(SessionProbe::isOwn));
-        boolean forResources = pending.mayHaveResources() || forAll || (pending.has(Trait.RELEASES) && holder != null);
-        if (!forSettings && !forResources && !resets && !hasUnknownCode && !pending.has(Trait.OWN_SETTINGS)) {
+        Survey survey = pending.survey(isSurveyMissing, pin != null, kindOfChanges(), holder != null);
+        if (survey == null) {
             pending.clear();
             return null;
         }
         Script script = SessionProbe.script();
-        if (forSettings) {
+        if (survey.forSettings()) {
             SessionProbe.addSettings(script, pending.customNames());
         }
-        if (forResources) {
+        if (survey.forResources()) {
             SessionProbe.addResources(script);
         }
         return copyTo(target, false, SURVEY_MAX)
                 .compose(ignored -> target.call(script.end(), 1, SURVEY_MAX))
-                .map(answer -> surveyed(target, SessionProbe.of(answer), forSettings, forResources));
+                .map(answer -> surveyed(target, SessionProbe.of(answer), survey.forSettings(), survey.forResources()));
+    }
+
+    private Survey.Changed kindOfChanges() {
+        if (changed.isEmpty()) {
+            return Survey.Changed.NONE;
+        }
+        return changed.keySet().stream().allMatch(SessionProbe::isOwn) ? Survey.Changed.OWN : Survey.Changed.ANY;
     }
 
     /** The state at the leader is unknown until a later survey succeeds. */

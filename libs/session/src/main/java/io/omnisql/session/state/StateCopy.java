@@ -1,5 +1,9 @@
 package io.omnisql.session.state;
 
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.sql.OwnStatements;
 import io.omnisql.session.leader.Control;
 import io.omnisql.session.plan.Site;
 import io.omnisql.session.request.Prepared;
@@ -7,10 +11,6 @@ import io.omnisql.session.server.Answer;
 import io.omnisql.session.server.Script;
 import io.omnisql.session.server.SessionProbe;
 import io.omnisql.session.server.Target;
-import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.FrontendMessage;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.sql.OwnStatements;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

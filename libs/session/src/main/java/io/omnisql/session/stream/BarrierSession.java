@@ -1,11 +1,5 @@
 package io.omnisql.session.stream;
 
-import io.omnisql.session.cluster.Replication;
-import io.omnisql.session.leader.Control;
-import io.omnisql.session.leader.PrimarySessions;
-import io.omnisql.session.plan.Guards;
-import io.omnisql.session.server.Server;
-import io.omnisql.session.wire.Link;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -16,6 +10,12 @@ import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.Superuser;
+import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.leader.Control;
+import io.omnisql.session.leader.PrimarySessions;
+import io.omnisql.session.plan.Guards;
+import io.omnisql.session.server.Server;
+import io.omnisql.session.wire.Link;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -98,8 +98,8 @@ final class BarrierSession implements Link.Listener {
             hasPlace |= answers.type() == 'D';
             if (answers.type() == 'E'
                     && BackendMessage.sqlState(answers.bytes()).equals(Replication.LOCAL_SLOT.sqlState())) {
-                ready.tryFail(
-                        new SqlFailure(Replication.LOCAL_SLOT)); // SQL on the replication connection has created the slot.
+                ready.tryFail(new SqlFailure(
+                        Replication.LOCAL_SLOT)); // SQL on the replication connection has created the slot.
             } else if (answers.type() == 'Z' && --readiesDue == 0) {
                 ready.tryComplete();
             }

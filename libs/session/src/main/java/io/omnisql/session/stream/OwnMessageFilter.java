@@ -1,7 +1,7 @@
 package io.omnisql.session.stream;
 
-import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.session.cluster.WatchedWrite;
 import io.vertx.core.buffer.Buffer;
 import java.util.Locale;
 

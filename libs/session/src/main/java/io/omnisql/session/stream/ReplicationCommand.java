@@ -1,6 +1,5 @@
 package io.omnisql.session.stream;
 
-import io.omnisql.session.cluster.Replication;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.server.Names;
@@ -8,6 +7,7 @@ import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Lexer;
 import io.omnisql.postgres.sql.Lexer.Token;
+import io.omnisql.session.cluster.Replication;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,13 +1,5 @@
 package io.omnisql.session.stream;
 
-import io.omnisql.session.cluster.Replication;
-import io.omnisql.session.cluster.Term;
-import io.omnisql.session.leader.Control;
-import io.omnisql.session.memory.MemoryBudget;
-import io.omnisql.session.server.Server;
-import io.omnisql.session.server.Servers;
-import io.omnisql.session.wire.Link;
-import io.omnisql.session.wire.Stages;
 import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
@@ -21,6 +13,14 @@ import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.leader.Control;
+import io.omnisql.session.memory.MemoryBudget;
+import io.omnisql.session.server.Server;
+import io.omnisql.session.server.Servers;
+import io.omnisql.session.wire.Link;
+import io.omnisql.session.wire.Stages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

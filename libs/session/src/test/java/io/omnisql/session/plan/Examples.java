@@ -2,11 +2,6 @@ package io.omnisql.session.plan;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.session.memory.MemoryBudget;
-import io.omnisql.session.request.PreparedStatements;
-import io.omnisql.session.request.Request;
-import io.omnisql.session.request.RequestMemory;
-import io.omnisql.session.request.RequestReader;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -14,6 +9,11 @@ import io.omnisql.postgres.sql.CodeObject;
 import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.StoredCode;
 import io.omnisql.postgres.sql.StoredCode.Use;
+import io.omnisql.session.memory.MemoryBudget;
+import io.omnisql.session.request.PreparedStatements;
+import io.omnisql.session.request.Request;
+import io.omnisql.session.request.RequestMemory;
+import io.omnisql.session.request.RequestReader;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +38,11 @@ final class Examples {
         var reader = new RequestReader(new PreparedStatements(memory), new RequestMemory(memory, false), DEFAULTS);
         reader.add(messages);
         return requireNonNull(reader.next(Dialect.STANDARD));
+    }
+
+    /** A part that runs this statement by the extended protocol, and ends with that message. */
+    static Request part(String sql, Buffer last) {
+        return request(FrontendMessage.run(sql, List.of()).appendBuffer(last));
     }
 
     private static CodeObject code(Use use, String name, String source) {

@@ -35,6 +35,8 @@ final class ModelDatabase {
         LOCAL_WRITING_QUERY("/* omnisql: read_level=local */ SELECT add_job()"),
         /** The node has not read its function. */
         HIDDEN_WRITE("SELECT unknown()"),
+        /** A query and a Flush come first, and it follows as a later part. */
+        PIPELINE("INSERT INTO t VALUES (1)"),
         CALL("CALL work()"),
         SET("SET app.tenant = 1"),
         BEGIN("BEGIN"),

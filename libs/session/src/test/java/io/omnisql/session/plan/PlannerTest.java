@@ -2,12 +2,12 @@ package io.omnisql.session.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.session.plan.ClusterView.Role;
-import io.omnisql.session.plan.SessionView.Mode;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.StoredCode;
+import io.omnisql.session.plan.ClusterView.Role;
+import io.omnisql.session.plan.SessionView.Mode;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.omnisql.session.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.session.plan.ModelDatabase.Action;
 import io.omnisql.session.plan.ModelDatabase.Type;
 import io.omnisql.session.plan.SimulatedSession.Reply;
-import io.omnisql.postgres.protocol.SqlState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,7 +24,8 @@ public final class RequestSimulation {
     private static final List<Type> ALONE = Arrays.stream(Type.values())
             .filter(type -> type.compareTo(Type.CALL) <= 0)
             .toList();
-    private static final List<Type> IN_BLOCK = List.of(Type.INSERT, Type.WRITING_QUERY, Type.READ, Type.CLEANUP);
+    private static final List<Type> IN_BLOCK =
+            List.of(Type.INSERT, Type.WRITING_QUERY, Type.READ, Type.PIPELINE, Type.CLEANUP);
 
     /** After these a client must find out by itself. */
     private static final Set<String> UNKNOWN = Set.of(
@@ -142,6 +143,9 @@ public final class RequestSimulation {
         }
         Reply reply = session.ask(action, pause);
         trace.add(action.type() + " " + reply);
+        assertThat(reply.error())
+                .as("the error of a client that may write")
+                .isNotEqualTo(SqlState.READ_ONLY_SQL_TRANSACTION);
         if (reply.error() != null) {
             errors.add(reply.error());
         }

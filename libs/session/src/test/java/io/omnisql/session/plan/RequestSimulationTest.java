@@ -2,8 +2,8 @@ package io.omnisql.session.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.testkit.Mutant;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.testkit.Mutant;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -40,6 +40,8 @@ class RequestSimulationTest {
                         "FailWrite",
                         "EndSession",
                         "Disconnect",
+                        "SendPart",
+                        "GoneClient",
                         "Repeat");
     }
 
@@ -86,6 +88,16 @@ class RequestSimulationTest {
                         "RequestMachine",
                         "Repetition.canBeReadOnly(effects)",
                         "false"),
+                new Mutant(
+                        "an error denies the commit of a later part",
+                        "RequestMachine",
+                        "effects = plan.effects(); changesSessionLater",
+                        "changesSessionLater"),
+                new Mutant(
+                        "a COMMIT is dropped when its client leaves",
+                        "RequestMachine",
+                        "return effects.endsTransaction();",
+                        "return false;"),
                 new Mutant(
                         "an error denies a keyed commit",
                         "RequestMachine",

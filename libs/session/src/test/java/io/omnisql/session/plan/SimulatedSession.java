@@ -3,6 +3,12 @@ package io.omnisql.session.plan;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.sql.Footprint;
+import io.omnisql.postgres.sql.StoredCode;
 import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.session.plan.LostAttempt.Cause;
 import io.omnisql.session.plan.LostAttempt.Shown;
@@ -12,11 +18,6 @@ import io.omnisql.session.plan.RequestMachine.Outcome;
 import io.omnisql.session.request.Errors;
 import io.omnisql.session.request.PreparedStatements;
 import io.omnisql.session.request.Request;
-import io.omnisql.postgres.login.ClientSettings;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.sql.Footprint;
-import io.omnisql.postgres.sql.StoredCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,12 +28,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the steps of a {@link RequestMachine} on a {@link ModelDatabase}. At each it may lose a server or a backend, refuse, or cancel. */
+/** Carries out the steps of a {@link RequestMachine} on a {@link ModelDatabase}. At each it may lose a server, a backend or the client, refuse, or cancel. */
 final class SimulatedSession implements RequestMachine.Facts {
     static final BlockLimits LIMITS = new BlockLimits(Duration.ofSeconds(10), Duration.ofSeconds(12));
     private static final int STEPS_MAX = 500;
     private static final Map<Type, Request> REQUESTS = Arrays.stream(Type.values())
-            .collect(Collectors.toMap(type -> type, type -> Examples.request(new Action(type, 0).sql())));
+            .collect(Collectors.toMap(
+                    type -> type,
+                    type -> type == Type.PIPELINE
+                            ? Examples.part("TABLE t", FrontendMessage.FLUSH)
+                            : Examples.request(new Action(type, 0).sql())));
+    private static final Request LATER_PART = Examples.part(new Action(Type.PIPELINE, 0).sql(), FrontendMessage.SYNC);
 
     /**
      * What the client gets.
@@ -139,6 +145,7 @@ final class SimulatedSession implements RequestMachine.Facts {
         private boolean isReadOnly;
         private boolean hasCommitted;
         private boolean hasShownRows;
+        private boolean isClientGone;
         private @Nullable String failure;
         private @Nullable Reply reply;
 
@@ -157,9 +164,26 @@ final class SimulatedSession implements RequestMachine.Facts {
                         && random.nextInt(1_000) < faultPercent) { // Nobody waits for a cleanup.
                     machine.cancel(Errors.CANCELED);
                 }
-                step = perform(step);
+                isClientGone |= random.nextInt(2_000) < faultPercent;
+                step = isClientGone && !outlastsClient(step) ? dropForGoneClient(step, steps) : perform(step);
             }
-            return requireNonNull(reply);
+            return isClientGone ? new Reply(SqlState.CONNECTION_FAILURE, '\0') : requireNonNull(reply);
+        }
+
+        private boolean outlastsClient(Step step) {
+            boolean isRunning = step instanceof Step.Send || step instanceof Step.SendPart;
+            return isRunning ? machine.mustRunOn(hasShownRows) : machine.mustStart();
+        }
+
+        /** One PostgreSQL would have read the whole request before the end of the connection. */
+        private @Nullable Step dropForGoneClient(Step step, int steps) {
+            seenSteps.add("GoneClient");
+            boolean commits = action.type() == (transaction.isInBlock() ? Type.COMMIT : Type.INSERT);
+            boolean isFirstAttempt = steps <= 1 && (step instanceof Step.Prepare || step instanceof Step.Send);
+            assertThat(commits && isFirstAttempt)
+                    .as("a commit is dropped with its client")
+                    .isFalse();
+            return null;
         }
 
         private Step begin() {
@@ -185,7 +209,8 @@ final class SimulatedSession implements RequestMachine.Facts {
                     transaction = new TransactionState('E', plan.site());
                     yield begin();
                 }
-                case Step.Send(Plan.Run plan) -> isFaulty() ? loseAttempt(plan) : answer(plan);
+                case Step.Send(Plan.Run plan) -> send(plan);
+                case Step.SendPart(Request part, Plan.Run plan) -> sendPart(part, plan);
                 case Step.AskLog _ -> machine.logged(askLog());
                 case Step.AnswerFromLog _ -> {
                     assertThat(hasShownRows).as("rows before another answer").isFalse();
@@ -203,7 +228,7 @@ final class SimulatedSession implements RequestMachine.Facts {
                 case Step.EndSession(SqlError error) -> terminate(error.sqlState());
                 case Step.Terminate(SqlError error) -> terminate(error.sqlState());
                 case Step.Disconnect _ -> terminate(SqlState.CONNECTION_FAILURE);
-                case Step.SendPart _, Step.DropTarget _, Step.MoveBlocks _ ->
+                case Step.DropTarget _, Step.MoveBlocks _ ->
                     throw new AssertionError("No request of the model needs " + step);
             };
         }
@@ -248,6 +273,21 @@ final class SimulatedSession implements RequestMachine.Facts {
             return begin();
         }
 
+        private Step send(Plan.Run plan) {
+            if (action.type() != Type.PIPELINE) {
+                return isFaulty() ? loseAttempt(plan, true) : answer(plan);
+            }
+            return isFaulty() ? loseAttempt(plan, false) : machine.nextPart(LATER_PART, false);
+        }
+
+        private Step sendPart(Request part, Plan.Run plan) {
+            if (isFaulty()) {
+                return loseAttempt(plan, false);
+            }
+            machine.sentPart(part, plan);
+            return isFaulty() ? loseAttempt(plan, true) : answer(plan);
+        }
+
         private Step answer(Plan.Run plan) {
             boolean isInterrupted = machine.isCancelled() || random.nextInt(400) < faultPercent;
             failure = isInterrupted && action.type().writes() ? database.fail(SqlState.QUERY_CANCELED) : execute(plan);
@@ -260,9 +300,10 @@ final class SimulatedSession implements RequestMachine.Facts {
             return findsKey ? null : database.run(action, tenant, isReadOnly);
         }
 
-        private Step loseAttempt(Plan.Run plan) {
+        private Step loseAttempt(Plan.Run plan, boolean isWhollySent) {
             boolean hasArrived = random.nextInt(4) > 0;
             hasCommitted = hasArrived
+                    && isWhollySent
                     && random.nextBoolean()
                     && database.status() != 'E'
                     && execute(plan) == null

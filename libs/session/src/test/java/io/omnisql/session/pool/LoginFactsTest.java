@@ -3,9 +3,9 @@ package io.omnisql.session.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.pool.LoginFacts.Facts;
-import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;

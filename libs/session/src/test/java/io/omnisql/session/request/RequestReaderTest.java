@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.Frames;
@@ -15,6 +14,7 @@ import io.omnisql.postgres.protocol.ProtocolViolation;
 import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.session.memory.MemoryBudget;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;

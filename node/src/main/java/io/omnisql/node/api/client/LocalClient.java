@@ -1,8 +1,5 @@
 package io.omnisql.node.api.client;
 
-import io.omnisql.session.LocalSession;
-import io.omnisql.session.PgServer;
-import io.omnisql.session.wire.Link;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.protocol.ErrorFields;
@@ -10,6 +7,9 @@ import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.session.LocalSession;
+import io.omnisql.session.PgServer;
+import io.omnisql.session.wire.Link;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.omnisql.node.api.connections;
 
 import io.netty.channel.Channel;
-import io.omnisql.session.wire.SocketTransport;
 import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.admission.UnauthenticatedConnections;
+import io.omnisql.session.wire.SocketTransport;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.quarkus.vertx.http.runtime.filters.Filters;

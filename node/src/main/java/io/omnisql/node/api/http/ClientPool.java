@@ -2,8 +2,8 @@ package io.omnisql.node.api.http;
 
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.TransactionEnd;
-import io.omnisql.session.PgServer;
 import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.session.PgServer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.session.memory.MemoryBudget;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.session.memory.MemoryBudget;
 
 /** Bounds the memory for the results of one request, and takes it from the budget. Thread-safe; never blocks. */
 public final class ResultMemory {

@@ -1,12 +1,10 @@
 package io.omnisql.node.postgres.guard;
 
-import io.omnisql.session.cluster.Replication;
 import io.omnisql.base.health.Warning;
 import io.omnisql.postgres.jdbc.Queries;
-import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
-import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.session.cluster.Replication;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

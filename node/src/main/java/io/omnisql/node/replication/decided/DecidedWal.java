@@ -1,13 +1,13 @@
 package io.omnisql.node.replication.decided;
 
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.wal.InvalidWal;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.node.replication.wal.RecordListener;
 import io.omnisql.node.replication.wal.WalParser;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.decided;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
 import java.nio.ByteBuffer;
 
 /** A command in the consensus log. Only the leader appends them, and each counts only in its own epoch. */

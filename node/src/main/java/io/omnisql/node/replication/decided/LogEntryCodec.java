@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.decided;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 

@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.decided;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.node.replication.wal.WalEnd;
+import io.omnisql.session.cluster.Term;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.decided;
 
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.omnipaxos.Entry;
+import io.omnisql.session.cluster.Term;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.session.cluster.Replication;
 import io.omnisql.node.replication.primary.RunningPrimary;
+import io.omnisql.session.cluster.Replication;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Blocking;
+import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.session.cluster.ClientSessions;
 import io.omnisql.session.cluster.Primary;
-import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,6 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import io.omnisql.node.replication.role.Copy;
@@ -10,6 +9,7 @@ import io.omnisql.node.replication.slots.AnchorReport;
 import io.omnisql.node.replication.standby.WalSource;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.session.cluster.Term;
 import java.time.Duration;
 import java.util.Optional;
 import org.jboss.logging.Logger;

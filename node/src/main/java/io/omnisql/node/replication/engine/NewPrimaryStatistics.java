@@ -2,8 +2,8 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.postgres.guard.StatisticsRefresh;
-import io.omnisql.session.cluster.Primary;
 import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.session.cluster.Primary;
 import java.io.IOException;
 import java.time.Duration;
 import org.jboss.logging.Logger;

@@ -2,7 +2,6 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.log.replica.ReplicaLoop;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.BaseCandidates;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogEntryCodec;
@@ -14,6 +13,7 @@ import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.SnapshotMark;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.session.cluster.Standby;
 import io.omnisql.node.replication.damage.CheckedNode;
 import io.omnisql.node.replication.decided.WalCursor;
 import io.omnisql.node.replication.decided.WalProgress;
@@ -8,6 +7,7 @@ import io.omnisql.node.replication.primary.RunningPrimary;
 import io.omnisql.node.replication.role.Copy;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.session.cluster.Standby;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,6 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.health.Warning;
-import io.omnisql.session.cluster.Primary;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.reads.LeaderContact;
 import io.omnisql.node.replication.role.Fitness;
 import io.omnisql.node.replication.role.LeaderComparison;
@@ -13,6 +11,8 @@ import io.omnisql.node.replication.role.LeaderComparison.Verdict;
 import io.omnisql.node.replication.role.RoleMachine;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.session.cluster.Primary;
+import io.omnisql.session.cluster.Term;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.session.cluster.Primary;
 import io.omnisql.node.replication.damage.DamageChecks;
+import io.omnisql.session.cluster.Primary;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;

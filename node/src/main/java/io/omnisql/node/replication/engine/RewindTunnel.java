@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.session.cluster.Primary;
 import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.session.cluster.Primary;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

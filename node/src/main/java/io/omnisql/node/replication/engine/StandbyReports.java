@@ -1,11 +1,11 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.node.replication.role.Fitness;
 import io.omnisql.node.replication.role.LeaderComparison;
 import io.omnisql.node.replication.slots.AnchorReport;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;

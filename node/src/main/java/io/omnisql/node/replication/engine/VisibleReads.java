@@ -2,11 +2,11 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.log.replica.AppliedIndex;
 import io.omnisql.node.replication.primary.RunningPrimary;
-import io.omnisql.session.cluster.ReadGrant;
-import io.omnisql.session.cluster.ReadRequest;
 import io.omnisql.node.replication.reads.Reads;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.ReadRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;

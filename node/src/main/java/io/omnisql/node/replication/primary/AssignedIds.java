@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.session.cluster.WatchedWrite;
 import java.io.IOException;
 
 /** Puts into the WAL how far the primary has assigned transaction ids. PostgreSQL does not log the assignment of an id. */

@@ -2,15 +2,15 @@ package io.omnisql.node.replication.primary;
 
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.session.cluster.Primary;
-import io.omnisql.session.cluster.Term;
-import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.role.LeaderLease;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.PrimaryTuning;
+import io.omnisql.session.cluster.Primary;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.cluster.WatchedWrite;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.session.cluster.WatchedWrite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,5 @@
 package io.omnisql.node.replication.reads;
 
-import io.omnisql.session.cluster.ReadRequest;
-import io.omnisql.session.cluster.ReadGrant;
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.cluster.transport.PeerCalls;
@@ -13,6 +11,8 @@ import io.omnisql.omnipaxos.Status;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.ReadRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.omnisql.node.replication.role;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Output.ReadOutcome;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.session.cluster.Term;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

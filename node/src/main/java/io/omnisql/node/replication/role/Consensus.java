@@ -1,11 +1,11 @@
 package io.omnisql.node.replication.role;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.session.cluster.Term;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.omnisql.node.replication.role;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.wal.WalEnd;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.omnisql.node.replication.role;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.session.cluster.Term;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.omnisql.node.replication.role;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.wal.WalEnd;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;

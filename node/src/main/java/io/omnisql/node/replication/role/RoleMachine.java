@@ -1,13 +1,13 @@
 package io.omnisql.node.replication.role;
 
 import io.omnisql.node.replication.Activity;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.slots;
 
-import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.postgres.jdbc.Queries;
+import io.omnisql.session.cluster.WatchedWrite;
 import java.io.IOException;
 
 /**

@@ -1,6 +1,5 @@
 package io.omnisql.node.replication.slots;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.postgres.jdbc.JdbcSession;
@@ -8,6 +7,7 @@ import io.omnisql.postgres.jdbc.Queries;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.SlotFiles;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.wal;
 
-import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.postgres.server.Internals;
+import io.omnisql.session.cluster.WatchedWrite;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -3,7 +3,6 @@ package io.omnisql.node.replication.damage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.damage.Question.Availability;
 import io.omnisql.node.replication.damage.Question.Condition;
 import io.omnisql.node.replication.decided.LogPoint;
@@ -14,6 +13,7 @@ import io.omnisql.node.replication.role.Copy;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.TestPostgres;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

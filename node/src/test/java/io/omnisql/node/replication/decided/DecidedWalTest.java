@@ -5,12 +5,12 @@ import static io.omnisql.node.replication.decided.LogBuilder.START;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.simulation.WalWriter;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

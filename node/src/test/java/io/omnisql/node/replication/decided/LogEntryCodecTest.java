@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.UUID;

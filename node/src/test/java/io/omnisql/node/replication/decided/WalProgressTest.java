@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.simulation.WalWriter;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

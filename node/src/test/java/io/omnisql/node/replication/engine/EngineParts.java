@@ -1,10 +1,10 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.session.cluster.Term;
-import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.cluster.WatchedWrite;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Optional;

@@ -2,12 +2,12 @@ package io.omnisql.node.replication.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.engine.StandbyReports.Report;
 import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.node.replication.role.Fitness;
 import io.omnisql.node.replication.slots.AnchorReport;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

@@ -2,10 +2,10 @@ package io.omnisql.node.replication.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.session.cluster.Term;
 import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.session.cluster.WatchedWrite.Outcome;
-import io.omnisql.omnipaxos.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.omnisql.session.cluster.Primary;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogEntryCodec;
 import io.omnisql.node.replication.decided.LogPoint;
@@ -22,6 +20,8 @@ import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PrimaryTuning;
 import io.omnisql.postgres.server.TestPostgres;
+import io.omnisql.session.cluster.Primary;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,7 +1,5 @@
 package io.omnisql.node.replication.reads;
 
-import io.omnisql.session.cluster.ReadRequest;
-import io.omnisql.session.cluster.ReadGrant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,6 +20,8 @@ import io.omnisql.omnipaxos.Output;
 import io.omnisql.omnipaxos.Settings;
 import io.omnisql.omnipaxos.Status;
 import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.session.cluster.ReadGrant;
+import io.omnisql.session.cluster.ReadRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package io.omnisql.node.replication.simulation;
 import static io.omnisql.node.replication.simulation.SafetyChecker.check;
 
 import io.omnisql.node.replication.Activity;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.role.Step;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.session.cluster.Term;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,6 @@
 package io.omnisql.node.replication.simulation;
 
 import io.omnisql.node.replication.Activity;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.engine.EngineParts;
 import io.omnisql.node.replication.role.RoleMachine;
@@ -9,6 +8,7 @@ import io.omnisql.node.replication.role.Step;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.OmniPaxos;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.session.cluster.Term;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;

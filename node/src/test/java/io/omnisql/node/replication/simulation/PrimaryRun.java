@@ -2,12 +2,12 @@ package io.omnisql.node.replication.simulation;
 
 import static io.omnisql.node.replication.simulation.SafetyChecker.check;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.node.replication.role.Database;
 import io.omnisql.omnipaxos.Ballot;
+import io.omnisql.session.cluster.Term;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

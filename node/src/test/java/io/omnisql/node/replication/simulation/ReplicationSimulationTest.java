@@ -2,11 +2,11 @@ package io.omnisql.node.replication.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.role.LeaderLease;
 import io.omnisql.node.replication.role.Step;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.simulation.SimulatedLog;
+import io.omnisql.session.cluster.Term;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;

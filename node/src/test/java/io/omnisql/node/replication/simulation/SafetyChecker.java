@@ -2,13 +2,13 @@ package io.omnisql.node.replication.simulation;
 
 import com.google.errorprone.annotations.FormatMethod;
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.session.cluster.Term;
-import io.omnisql.session.cluster.WatchedWrite.Outcome;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.wal.WalEnd;
 import io.omnisql.omnipaxos.Entry;
+import io.omnisql.session.cluster.Term;
+import io.omnisql.session.cluster.WatchedWrite.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

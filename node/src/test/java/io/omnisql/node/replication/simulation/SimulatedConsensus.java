@@ -3,7 +3,6 @@ package io.omnisql.node.replication.simulation;
 import static io.omnisql.node.replication.simulation.SafetyChecker.check;
 
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogEntryCodec;
 import io.omnisql.node.replication.decided.LogPoint;
@@ -21,6 +20,7 @@ import io.omnisql.omnipaxos.ProposeResult;
 import io.omnisql.omnipaxos.Settings;
 import io.omnisql.omnipaxos.SnapshotMark;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.session.cluster.Term;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;

@@ -3,7 +3,6 @@ package io.omnisql.node.replication.simulation;
 import static io.omnisql.node.replication.simulation.SafetyChecker.check;
 
 import io.omnisql.node.cluster.transport.Identity;
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.decided.WalProgress;
@@ -14,6 +13,7 @@ import io.omnisql.node.replication.wal.WalEnd;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.SnapshotMark;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

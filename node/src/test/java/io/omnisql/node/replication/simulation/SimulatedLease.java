@@ -2,9 +2,9 @@ package io.omnisql.node.replication.simulation;
 
 import static io.omnisql.node.replication.simulation.SafetyChecker.check;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.role.Confirmations;
 import io.omnisql.node.replication.role.LeaderLease;
+import io.omnisql.session.cluster.Term;
 import org.jspecify.annotations.Nullable;
 
 /** The real leases of one process, and clients that read at its primary. No answer may leave that was read after a later term has opened. */

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.simulation;
 
-import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.session.cluster.WatchedWrite;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -3,7 +3,6 @@ package io.omnisql.node.replication.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.session.cluster.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.snapshot.SnapshotCodec.ReadAnswer;
@@ -12,6 +11,7 @@ import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Quorum;
 import io.omnisql.omnipaxos.SnapshotMark;
+import io.omnisql.session.cluster.Term;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

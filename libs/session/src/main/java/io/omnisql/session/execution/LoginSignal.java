@@ -1,44 +1,63 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
 import io.omnisql.admin.SessionList;
 import io.omnisql.admin.SessionQuery;
 import io.omnisql.admin.SessionQuery.Signal;
-import io.omnisql.session.request.Request;
-import io.omnisql.session.server.Script;
-import io.omnisql.session.server.Target;
-import io.omnisql.session.wire.Stages;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.session.request.Request;
+import io.omnisql.session.server.Script;
+import io.omnisql.session.server.Target;
+import io.omnisql.session.state.LastStatement;
+import io.omnisql.session.state.Targets;
+import io.omnisql.session.wire.Stages;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a {@link SignalCall} its effect on a session that has left the backend of its login. The node signals that session, and then lets
  * the statement run, which finds no process, and corrects its answer. Event loop only.
  */
-final class LoginSignal {
+public final class LoginSignal {
     private static final String AMBIGUOUS_PARAMETER = "42P08";
 
-    private final Session session;
+    private final Sender sender;
     private final SignalCall call;
     private boolean isSent;
 
-    private LoginSignal(Session session, SignalCall call) {
-        this.session = session;
-        this.call = call;
+    /**
+     * A client that may know the process id of a login.
+     *
+     * @param remote its end of the connection
+     * @param cluster lists and signals the sessions of all nodes
+     */
+    public record Sender(
+            Context loop,
+            @Nullable SocketAddress remote,
+            Targets targets,
+            LastStatement lastStatement,
+            Function<SessionQuery, CompletionStage<SessionList>> cluster) {
+        /** Null unless the request is a {@link SignalCall}. */
+        @Nullable
+        LoginSignal signalIn(Request request) {
+            SignalCall call = SignalCall.in(request, lastStatement);
+            return call == null ? null : new LoginSignal(this, call);
+        }
     }
 
-    /** Null unless the request is a {@link SignalCall} of a client that may know the process id of a login. */
-    static @Nullable LoginSignal of(Session session, Request request) {
-        SignalCall call = session.isLocal() ? null : SignalCall.in(request, session.lastStatement());
-        return call == null ? null : new LoginSignal(session, call);
+    private LoginSignal(Sender sender, SignalCall call) {
+        this.sender = sender;
+        this.call = call;
     }
 
     /** Call it just before the request runs at this target. Fails with {@link SqlFailure} if it must not run, otherwise if the target is lost. */
@@ -76,10 +95,10 @@ final class LoginSignal {
     }
 
     private boolean isOfThisClient(SessionList.Session other) {
-        SocketAddress remote = session.remote();
+        SocketAddress remote = sender.remote;
         return remote != null
                 && remote.hostAddress().equals(other.clientAddress())
-                && session.targets().roleId().equals(other.roleId());
+                && sender.targets.roleId().equals(other.roleId());
     }
 
     /** Whether a process has the id, whether the client may call the function, and whether it may signal the other session. */
@@ -93,7 +112,7 @@ final class LoginSignal {
                 pg_catalog.pg_has_role('1'::pg_catalog.oid, 'USAGE')
                     OR NOT pg_catalog.pg_has_role('%3$d'::pg_catalog.oid, '1'::pg_catalog.oid, 'USAGE')
                     AND (pg_catalog.pg_has_role('%3$d'::pg_catalog.oid, 'USAGE') OR pg_catalog.pg_has_role('pg_signal_backend', 'USAGE'))""".formatted(call.processId(), function, Long.parseLong(other.roleId()));
-        return target.call(new Script().add(sql).closePortal().end(), 1, Preparation.CALL_MIN)
+        return target.call(new Script().add(sql).closePortal().end(), 1, Target.CALL_MIN)
                 .map(answer -> answer.rows().getFirst().stream()
                         .map(value -> value != null && value[0] != 0)
                         .toList());
@@ -105,8 +124,7 @@ final class LoginSignal {
     }
 
     private Future<List<SessionList.Session>> ask(SessionQuery query) {
-        return Stages.onLoop(session.loop(), session.shared().registry().askCluster(query))
-                .map(SessionList::sessions);
+        return Stages.onLoop(sender.loop, sender.cluster.apply(query)).map(SessionList::sessions);
     }
 
     private SqlError ambiguity() {

@@ -1,4 +1,4 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
 import io.omnisql.session.request.Message;
 import io.omnisql.session.request.Prepared;

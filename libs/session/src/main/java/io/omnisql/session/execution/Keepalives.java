@@ -1,14 +1,14 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioChannelOption;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.sql.Statement;
 import io.omnisql.session.server.Answer;
 import io.omnisql.session.server.Script;
 import io.omnisql.session.wire.Link;
 import io.omnisql.session.wire.SocketLink;
-import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.sql.Statement;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Applies PostgreSQL's settings for TCP keepalives to the client's socket. PostgreSQL itself ignores them and shows 0, because its own
  * socket is a Unix socket. Event loop only.
  */
-final class Keepalives {
+public final class Keepalives {
     /** An option of the socket, and the largest value that Linux takes for it. */
     private record Option(ChannelOption<Integer> key, int max) {}
 
@@ -58,12 +58,12 @@ final class Keepalives {
 
     /** The messages that ask for the values with which the session starts; null if it needs none. */
     @Nullable
-    Buffer question() {
+    public Buffer question() {
         return socket == null ? null : READ_INITIAL;
     }
 
     /** Applies the answer to the {@link #question}. */
-    void start(Answer answer) {
+    public void start(Answer answer) {
         for (Buffer message : answer.messages()) {
             if (message.getByte(0) == 'D') {
                 List<@Nullable String> row = BackendMessage.texts(message);

@@ -1,13 +1,5 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
-import io.omnisql.session.plan.LostAttempt.Shown;
-import io.omnisql.session.plan.Site;
-import io.omnisql.session.request.Message;
-import io.omnisql.session.request.Prepared;
-import io.omnisql.session.request.Request;
-import io.omnisql.session.request.RequestReader;
-import io.omnisql.session.server.Target;
-import io.omnisql.session.state.SessionState;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -16,6 +8,14 @@ import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.session.plan.LostAttempt.Shown;
+import io.omnisql.session.plan.Site;
+import io.omnisql.session.request.Message;
+import io.omnisql.session.request.Prepared;
+import io.omnisql.session.request.Request;
+import io.omnisql.session.request.RequestReader;
+import io.omnisql.session.server.Target;
+import io.omnisql.session.state.SessionState;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Set;
@@ -239,7 +239,7 @@ final class Exchange {
 
     private void defined(Message message) {
         if (message.name() != null) {
-            state.prepared(target, message.name(), message.prepared());
+            state.copies().prepared(target, message.name(), message.prepared());
         }
     }
 
@@ -285,9 +285,9 @@ final class Exchange {
         switch (tag) {
             case "BEGIN", "START TRANSACTION" -> hasOpenedBlock = true;
             case "SET", "RESET" -> state.completed(statement);
-            case "PREPARE" -> state.prepared(target, nameOf(statement), Prepared.bySql(statement));
-            case "DEALLOCATE" -> state.prepared(target, nameOf(statement), null);
-            case "DEALLOCATE ALL" -> state.deallocatedAll(target);
+            case "PREPARE" -> state.copies().prepared(target, nameOf(statement), Prepared.bySql(statement));
+            case "DEALLOCATE" -> state.copies().prepared(target, nameOf(statement), null);
+            case "DEALLOCATE ALL" -> state.copies().deallocatedAll(target);
             case "DISCARD ALL" -> state.discardedAll(target);
             default -> {}
         }
@@ -318,7 +318,7 @@ final class Exchange {
             return;
         }
         if (asked != null && asked.type() == 'P' && "".equals(asked.name())) {
-            state.prepared(target, "", null);
+            state.copies().prepared(target, "", null);
         }
         expected.skipToSync();
         if (input != Input.SYNC_DEFERRED) {
@@ -328,7 +328,7 @@ final class Exchange {
 
     private void ready(char transactionStatus) {
         if (expected.endWithQuery()) {
-            state.prepared(target, "", null);
+            state.copies().prepared(target, "", null);
         }
         expected.clear();
         input = Input.CLOSED;

@@ -1,5 +1,10 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.sql.Footprint;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.session.plan.BlockLimits;
 import io.omnisql.session.plan.Findings;
 import io.omnisql.session.plan.Plan;
@@ -15,12 +20,6 @@ import io.omnisql.session.request.Request;
 import io.omnisql.session.server.Script;
 import io.omnisql.session.server.Target;
 import io.omnisql.session.state.SessionState;
-import io.omnisql.session.wire.Stages;
-import io.omnisql.postgres.login.ClientSettings;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.sql.Footprint;
-import io.omnisql.postgres.sql.Statement;
-import io.omnisql.postgres.sql.Statement.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -63,7 +62,8 @@ final class BlockReplay {
     /** The session cannot continue. */
     record Fatal(SqlError error) implements Result {}
 
-    private final Session session;
+    private final EventLoop loop;
+    private final SessionFacts facts;
     private final SessionState state;
     private final BlockJournal journal;
     private final ClientSettings settings;
@@ -82,23 +82,29 @@ final class BlockReplay {
      * @param interrupted the statements without an answer that the lost primary may have run
      * @param arrivalNanos when the client has sent the request that follows the recorded ones
      */
-    BlockReplay(Session session, ClientSettings settings, List<Statement> interrupted, long arrivalNanos) {
-        this.session = session;
-        this.state = session.state();
-        this.journal = session.journal();
+    BlockReplay(
+            Preparation.Parts parts,
+            SessionFacts facts,
+            ClientSettings settings,
+            List<Statement> interrupted,
+            long arrivalNanos) {
+        this.loop = parts.loop();
+        this.facts = facts;
+        this.state = facts.state();
+        this.journal = facts.journal();
         this.settings = settings;
-        this.limit = Preparation.callLimit(settings);
+        this.limit = Target.callLimit(settings);
         this.pause = journal.pauseUntil(arrivalNanos);
         this.repeated =
                 Stream.concat(journal.executed().stream(), interrupted.stream()).toList();
-        this.preparation = new Preparation(session, BEGIN, _ -> {});
+        this.preparation = new Preparation(parts, BEGIN, _ -> {});
     }
 
     /** Waits for a primary and for its answers, together at most for this time. The future never fails. */
     Future<Result> run(Duration timeout) {
-        long timer = Stages.schedule(session.loop(), timeout, () -> session.handle(this::stop));
+        long timer = loop.schedule(timeout, this::stop);
         prepare(false);
-        return result.future().andThen(_ -> session.loop().owner().cancelTimer(timer));
+        return result.future().andThen(_ -> loop.cancelTimer(timer));
     }
 
     /** Whether the next primary's stored code has shown that the block writes to no foreign table. */
@@ -118,10 +124,7 @@ final class BlockReplay {
     private void prepare(boolean isUnreachable) {
         Findings findings = Findings.NONE.onPrimary();
         Plan plan = Planner.plan(
-                BEGIN,
-                TransactionState.NONE,
-                isUnreachable ? findings.avoiding(Site.LEADER) : findings,
-                session.facts());
+                BEGIN, TransactionState.NONE, isUnreachable ? findings.avoiding(Site.LEADER) : findings, facts);
         var _ = preparation
                 .start(new Step.Prepare(plan, false, Step.Recheck.NOTHING), null)
                 .onSuccess(prepared -> {
@@ -137,13 +140,14 @@ final class BlockReplay {
 
     private void runAt(Target target) {
         running = target;
-        var _ = state.readCode(target)
+        var _ = state.code()
+                .read(target)
                 .compose(_ -> require(staysWithinTheBlock()))
-                .compose(_ -> state.prepareReplay(target, journal, limit))
+                .compose(_ -> state.copies().prepareReplay(target, journal, limit))
                 .compose(_ -> BlockTimeouts.at(target, limit))
                 .compose(atBegin -> send(target).compose(_ -> resumeTimeouts(target, atBegin)))
                 .compose(_ -> holdsOnlyRows(target))
-                .onComplete(replayed -> session.handle(() -> {
+                .onComplete(replayed -> loop.handle(() -> {
                     if (replayed.succeeded() && target.loss() == null) {
                         running = null;
                         state.replayed(target, journal, settings);
@@ -160,7 +164,7 @@ final class BlockReplay {
     }
 
     private boolean staysWithinTheBlock() {
-        Footprint reached = state.latestCode(Site.LEADER).behind(repeated);
+        Footprint reached = state.code().latest(Site.LEADER).behind(repeated);
         excludesForeignWrites = Repetition.staysAtItsServer(reached);
         return Repetition.isUndone(repeated, reached);
     }

@@ -1,10 +1,10 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
 import io.omnisql.session.plan.TransactionState;
 import io.omnisql.session.server.Target;
 
 /** The transaction of a session between two requests. */
-sealed interface Transaction {
+public sealed interface Transaction {
     Transaction NONE = new None();
 
     /** The status in ReadyForQuery. */

@@ -1,4 +1,4 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;

@@ -1,5 +1,7 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.server.CrashReport;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.session.plan.LostAttempt.Cause;
@@ -8,8 +10,6 @@ import io.omnisql.session.request.Errors;
 import io.omnisql.session.server.Server;
 import io.omnisql.session.server.Target;
 import io.omnisql.session.wire.Stages;
-import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.server.CrashReport;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,8 +1,12 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
-import io.omnisql.session.cluster.Replication;
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.session.cluster.ReadGrant;
 import io.omnisql.session.cluster.ReadRequest;
+import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.code.Routines;
 import io.omnisql.session.plan.Findings.Code;
 import io.omnisql.session.plan.Plan;
@@ -18,14 +22,11 @@ import io.omnisql.session.request.Errors;
 import io.omnisql.session.request.Request;
 import io.omnisql.session.server.Target;
 import io.omnisql.session.server.Target.Loss;
+import io.omnisql.session.sharing.Borrower;
 import io.omnisql.session.state.ReadPlacement;
 import io.omnisql.session.state.SessionState;
 import io.omnisql.session.state.Targets;
 import io.omnisql.session.wire.Stages;
-import io.omnisql.postgres.login.ClientSettings;
-import io.omnisql.postgres.login.ReadLevel;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.protocol.SqlFailure;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -39,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * session's state, and reads its stored code. Event loop only.
  */
 final class Preparation {
-    /** A server gets this long for the node's own statements, however short the session's timeout is. */
-    static final Duration CALL_MIN = Duration.ofSeconds(5);
-
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
     static final Future<ReadGrant> GRANTED = Future.succeededFuture(new ReadGrant.Local(0));
 
@@ -55,7 +53,19 @@ final class Preparation {
         CALL
     }
 
-    private final Session session;
+    /** What the preparations of one session work with. */
+    record Parts(
+            EventLoop loop,
+            SessionState state,
+            Targets targets,
+            Borrower borrower,
+            Replication replication,
+            SessionsView view) {}
+
+    private final EventLoop loop;
+    private final Targets targets;
+    private final Borrower borrower;
+    private final SessionsView sessionsView;
     private final SessionState state;
     private final Replication replication;
     private final ReadPlacement placement;
@@ -75,11 +85,14 @@ final class Preparation {
     private long sinceNanos = System.nanoTime();
 
     /** @param unavailable is told if the cluster cannot serve the request in time */
-    Preparation(Session session, Request request, Consumer<ClientSettings> unavailable) {
-        this.session = session;
-        this.state = session.state();
-        this.replication = session.shared().replication();
-        this.placement = session.targets().placement();
+    Preparation(Parts parts, Request request, Consumer<ClientSettings> unavailable) {
+        this.loop = parts.loop;
+        this.targets = parts.targets;
+        this.borrower = parts.borrower;
+        this.sessionsView = parts.view;
+        this.state = parts.state;
+        this.replication = parts.replication;
+        this.placement = targets.placement();
         this.request = request;
         this.unavailable = unavailable;
     }
@@ -93,7 +106,7 @@ final class Preparation {
         Promise<Readiness> own = Promise.promise();
         attempt = own;
         recheck = step.recheck();
-        if (step.mayMove() && placement.review(step.plan(), session.targets(), state)) {
+        if (step.mayMove() && placement.review(step.plan(), targets, state)) {
             own.complete(new Readiness.Moved());
         } else if (step.plan() instanceof Plan.Run run) {
             provideSessionsView(run, block);
@@ -109,15 +122,14 @@ final class Preparation {
     }
 
     private void provideSessionsView(Plan.Run run, @Nullable Target block) {
-        if (hasSessionsView || !request.namesSessionsView()) {
+        if (hasSessionsView || run.prerequisite() != Plan.Prerequisite.SESSIONS_VIEW) {
             awaitReadLevel(run, block);
             return;
         }
         hasSessionsView = true;
-        var everything =
-                new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, System.nanoTime() + CALL_MIN.toNanos());
-        Future<?> installed =
-                session.shared().sessionsView().install(session.targets(), CALL_MIN, () -> read(everything));
+        var everything = new ReadRequest(
+                ReadLevel.LINEARIZABLE, 0, Duration.ZERO, System.nanoTime() + Target.CALL_MIN.toNanos());
+        Future<?> installed = sessionsView.install(targets, Target.CALL_MIN, () -> read(everything));
         await(Wait.CALL, installed, _ -> {
             restartTimeout();
             awaitReadLevel(run, block);
@@ -127,7 +139,7 @@ final class Preparation {
     /** Ends the current wait without a result. */
     void stop() {
         if (wait == Wait.BACKEND) {
-            session.borrower().stopWaiting();
+            borrower.stopWaiting();
         }
         wait = Wait.NONE;
         waits++;
@@ -150,30 +162,26 @@ final class Preparation {
     Future<ReadGrant> freshness(Plan.Run run, Request part) {
         ClientSettings settings = run.settings();
         if (run.freshness() == Freshness.OWN_NODE) {
-            long index = Math.max(settings.notBefore(), state.writtenIndex());
+            long index = Math.max(settings.notBefore(), state.position().writtenIndex());
             var read = new ReadRequest(settings.readLevel(), index, settings.maxStaleness(), deadlineNanos(settings));
             // Reads share a gateway's calls, so an index that may never be decided must wait by itself.
-            return placement.isRemote() && settings.notBefore() > state.seenIndex()
+            return placement.isRemote()
+                            && settings.notBefore() > state.position().seenIndex()
                     ? applied(settings.notBefore(), settings)
                             .compose(known -> known instanceof ReadGrant.Local
                                     ? atOwnServer(read)
                                     : Future.succeededFuture(known))
                     : atOwnServer(read);
         }
-        if (run.freshness() != Freshness.ANY && settings.notBefore() > state.seenIndex()) {
+        if (run.freshness() != Freshness.ANY
+                && settings.notBefore() > state.position().seenIndex()) {
             return applied(settings.notBefore(), settings);
         }
         // The node that hands out a token tries to show the write itself. The token is valid in any case.
         return part.showsAppliedIndex()
-                ? applied(Math.max(state.writtenIndex(), placement.readIndex()), settings)
+                ? applied(Math.max(state.position().writtenIndex(), placement.readIndex()), settings)
                         .compose(any -> GRANTED)
                 : GRANTED;
-    }
-
-    /** The time that a server gets for the node's own statements. */
-    static Duration callLimit(ClientSettings settings) {
-        Duration timeout = settings.timeout();
-        return timeout.compareTo(CALL_MIN) > 0 ? timeout : CALL_MIN;
     }
 
     private void awaitServer(ClientSettings settings) {
@@ -184,7 +192,7 @@ final class Preparation {
             return;
         }
         Promise<Void> over = Promise.promise();
-        long _ = Stages.schedule(session.loop(), RETRY_INTERVAL, over::complete);
+        long _ = Stages.schedule(loop.context(), RETRY_INTERVAL, over::complete);
         await(Wait.SERVER, over.future(), ignored -> attempt.complete(new Retry()));
     }
 
@@ -203,11 +211,11 @@ final class Preparation {
     }
 
     private void open(Plan.Run run) {
-        Target target = session.targets().get(run.site());
+        Target target = targets.get(run.site());
         if (target == null) {
             var left = Duration.ofNanos(deadlineNanos(run.settings()) - System.nanoTime());
-            Future<?> opening = session.borrower().open(run.site(), left, callLimit(run.settings()));
-            await(session.borrower().isWaiting() ? Wait.BACKEND : Wait.CALL, opening, opened -> {
+            Future<?> opening = borrower.open(run.site(), left, Target.callLimit(run.settings()));
+            await(borrower.isWaiting() ? Wait.BACKEND : Wait.CALL, opening, opened -> {
                 if (opened.succeeded()) {
                     open(run);
                 } else if (opened.cause() instanceof SqlFailure refused && isLastResort(run)) {
@@ -241,7 +249,7 @@ final class Preparation {
         }
         await(
                 Wait.CALL,
-                state.copyTo(target, recheck == Recheck.READ_ONLY_QUERY, callLimit(run.settings())),
+                state.copyTo(target, recheck == Recheck.READ_ONLY_QUERY, Target.callLimit(run.settings())),
                 copied -> {
                     if (copied.succeeded()) {
                         checkRepetition(run, target);
@@ -258,14 +266,16 @@ final class Preparation {
             readCode(run, target, false, false);
             return;
         }
-        Duration limit = callLimit(run.settings());
+        Duration limit = Target.callLimit(run.settings());
         Future<Boolean> callsWriter = recheck == Recheck.SLOTS
                 ? Future.succeededFuture(false)
-                : state.readCode(target)
+                : state.code()
+                        .read(target)
                         .compose(_ -> Routines.mayHaveWritten(
                                 target, request.executed(), recheck == Recheck.READ_ONLY_QUERY, limit));
-        Future<Boolean> hasSlots = callsWriter.compose(_ ->
-                run.site() == Site.LEADER ? state.readCodeIfSlotsExist(target, limit) : Future.succeededFuture(false));
+        Future<Boolean> hasSlots = callsWriter.compose(_ -> run.site() == Site.LEADER
+                ? state.code().readIfSlotsExist(target, limit)
+                : Future.succeededFuture(false));
         await(Wait.CALL, hasSlots, found -> {
             if (target.loss() != null) {
                 attempt.complete(new Retry());
@@ -282,25 +292,27 @@ final class Preparation {
         boolean isPrimary = run.site() == Site.LEADER;
         Future<?> code = isPrimary
                 ? readCodeAhead(run, target)
-                : run.freshness() == Freshness.ANY ? Future.succeededFuture() : state.readCode(target);
+                : run.freshness() == Freshness.ANY
+                        ? Future.succeededFuture()
+                        : state.code().read(target);
         await(Wait.CALL, code, read -> {
             if (!isPrimary && Errors.isDatabaseReplaced(read.cause())) {
                 attempt.complete(new Fatal(Errors.DATABASE_REPLACED));
             } else {
                 Code known = read.failed() && !isPrimary
                         ? Code.UNREADABLE
-                        : state.knowsCodeAt(target) ? Code.CURRENT : Code.OUTDATED;
+                        : state.code().current(target) != null ? Code.CURRENT : Code.OUTDATED;
                 ready(target, new Readiness.Ready(known, callsWriter, hasSlots));
             }
         });
     }
 
     private Future<?> readCodeAhead(Plan.Run run, Target target) {
-        if (hasReadAhead || !request.mayRunStoredCode()) {
+        if (hasReadAhead || run.prerequisite() == Plan.Prerequisite.NOTHING) {
             return Future.succeededFuture();
         }
         hasReadAhead = true;
-        return state.readCodeAhead(target, request.executed(), callLimit(run.settings()));
+        return state.readCodeAhead(target, request.executed(), Target.callLimit(run.settings()));
     }
 
     private void ready(Target target, Readiness.Ready ready) {
@@ -323,11 +335,11 @@ final class Preparation {
     }
 
     private Future<ReadGrant> atOwnServer(ReadRequest read) {
-        return Stages.onLoop(session.loop(), placement.await(read));
+        return Stages.onLoop(loop.context(), placement.await(read));
     }
 
     private Future<ReadGrant> read(ReadRequest read) {
-        return Stages.onLoop(session.loop(), replication.awaitRead(read));
+        return Stages.onLoop(loop.context(), replication.awaitRead(read));
     }
 
     private long deadlineNanos(ClientSettings settings) {
@@ -341,7 +353,7 @@ final class Preparation {
         }
         wait = reason;
         int current = waits;
-        var _ = future.onComplete(result -> session.handle(() -> {
+        var _ = future.onComplete(result -> loop.handle(() -> {
             if (waits == current) {
                 stop();
                 next.accept(result);

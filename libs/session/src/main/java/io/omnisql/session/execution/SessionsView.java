@@ -1,5 +1,7 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
+import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.server.Superuser;
 import io.omnisql.session.idempotency.KeyedWrite;
 import io.omnisql.session.plan.Site;
 import io.omnisql.session.server.Answer;
@@ -7,8 +9,6 @@ import io.omnisql.session.server.Origin;
 import io.omnisql.session.server.Script;
 import io.omnisql.session.server.Server;
 import io.omnisql.session.state.Targets;
-import io.omnisql.postgres.server.Names;
-import io.omnisql.postgres.server.Superuser;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Map;

@@ -1,8 +1,8 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
-import io.omnisql.session.server.Server;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.sql.Pin;
+import io.omnisql.session.server.Server;
 import java.time.Duration;
 
 /** Receives the end of client requests, for metrics. Called on event loops, so implementations must only count. */

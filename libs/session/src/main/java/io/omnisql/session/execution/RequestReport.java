@@ -1,12 +1,12 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
-import io.omnisql.session.RequestListener.ReadPlace;
-import io.omnisql.session.RequestListener.WriteOutcome;
-import io.omnisql.session.plan.Effects;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.session.execution.RequestListener.ReadPlace;
+import io.omnisql.session.execution.RequestListener.WriteOutcome;
+import io.omnisql.session.plan.Effects;
 import java.time.Duration;
 
 /** Tells the {@link RequestListener} about one request, which has arrived at this {@link System#nanoTime}. */

@@ -1,11 +1,11 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
+import io.omnisql.postgres.sql.Statement;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.session.leader.Control.Watch;
 import io.omnisql.session.server.Server;
 import io.omnisql.session.server.Target;
-import io.omnisql.postgres.sql.Statement;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

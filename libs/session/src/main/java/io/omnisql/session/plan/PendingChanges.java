@@ -1,4 +1,4 @@
-package io.omnisql.session.server;
+package io.omnisql.session.plan;
 
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Pin;
@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the statements since the last {@link SessionProbe} may have changed in the session. Their words are looked up in the {@link StoredCode}
+ * What the statements since the last {@link Survey} may have changed in the session. Their words are looked up in the {@link StoredCode}
  * when their request ends. If the node lacks the current code then, they are deferred, at most until the session moves.
  */
 public final class PendingChanges {
@@ -51,9 +51,9 @@ public final class PendingChanges {
         }
     }
 
-    /** Notes a trait that does not come from the text of a statement. */
-    public void add(Trait trait) {
-        traits.add(trait);
+    /** A setting {@code omnisql.*} has got an invalid value, about which a survey will warn the client. */
+    public void addInvalidSetting() {
+        traits.add(Trait.OWN_SETTINGS);
     }
 
     /** Notes what a statement or its stored code may do. The first pin stays. */
@@ -65,7 +65,7 @@ public final class PendingChanges {
     }
 
     /** Whether a statement has had this trait. A report counts as a change of settings. */
-    public boolean has(Trait trait) {
+    private boolean has(Trait trait) {
         return traits.contains(trait) || (trait == Trait.SETTINGS && hasReport);
     }
 
@@ -151,8 +151,54 @@ public final class PendingChanges {
     }
 
     /** Whether only PostgreSQL can tell if the session has got state that cannot be copied. */
-    public boolean mayHaveResources() {
+    private boolean mayHaveResources() {
         return has(Trait.RESOURCES) || has(Trait.CREATES) || has(Trait.SLOT);
+    }
+
+    /** Whether the client may have learnt the process id of its backend. */
+    public boolean showsProcessId() {
+        return has(Trait.PROCESS_ID);
+    }
+
+    /** Whether currval or lastval may have run. */
+    public boolean readsSequences() {
+        return has(Trait.LAST_VALUE);
+    }
+
+    /** Whether a function may have left plans in the backend. */
+    public boolean leavesPlans() {
+        return has(Trait.PLANNED);
+    }
+
+    /** Whether the backend may keep something that no reset removes. */
+    public boolean needsPrivateBackend() {
+        return showsProcessId() || pin != null || mayHaveResources() || has(Trait.COMPILED);
+    }
+
+    /** Whether an advisory lock may have been taken or released. */
+    public boolean usesAdvisoryLocks() {
+        return has(Trait.ADVISORY_LOCK);
+    }
+
+    /** Whether a lock may have been taken that a rollback does not release. */
+    public boolean mayHaveSessionLock() {
+        return has(Trait.SESSION_LOCK);
+    }
+
+    /**
+     * What to ask the backend after these statements; null for nothing.
+     *
+     * @param isOverdue whether an earlier survey has failed
+     * @param isPinned whether unknown code has pinned the session. Nothing of it is copied then, until a statement may have turned pinning off
+     */
+    public @Nullable Survey survey(
+            boolean isOverdue, boolean isPinned, Survey.Changed changed, boolean holdsResources) {
+        boolean forAll = isOverdue || has(Trait.OPAQUE) || (isPinned ? isKnown() : pin != null);
+        Survey.Changed reset = has(Trait.RESETS) ? changed : Survey.Changed.NONE;
+        boolean forSettings = forAll || has(Trait.SETTINGS) || reset == Survey.Changed.ANY;
+        boolean forResources = forAll || mayHaveResources() || (has(Trait.RELEASES) && holdsResources);
+        boolean forBasics = reset == Survey.Changed.OWN || pin != null || has(Trait.OWN_SETTINGS);
+        return forSettings || forResources || forBasics ? new Survey(forSettings, forResources) : null;
     }
 
     /** The changes so far may be committed, but a new block is open, so no survey can run. */
@@ -171,7 +217,7 @@ public final class PendingChanges {
     }
 
     /** The settings that the transaction may have changed until its end. */
-    Set<String> localSettings() {
+    public Set<String> localSettings() {
         return localSettings;
     }
 

@@ -1,12 +1,12 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
 import io.omnisql.admin.SessionQuery.Signal;
-import io.omnisql.session.request.Message;
-import io.omnisql.session.request.Request;
-import io.omnisql.session.state.LastStatement;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.sql.Statement;
+import io.omnisql.session.request.Message;
+import io.omnisql.session.request.Request;
+import io.omnisql.session.state.LastStatement;
 import io.vertx.core.buffer.Buffer;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;

@@ -1,15 +1,25 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Outbox;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.server.CrashReport;
+import io.omnisql.postgres.sql.Footprint;
+import io.omnisql.postgres.sql.Pin;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.session.cluster.ReadGrant;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.cluster.WatchedWrite;
-import io.omnisql.session.cluster.ReadGrant;
-import io.omnisql.session.RequestListener.ReadPlace;
+import io.omnisql.session.execution.RequestListener.ReadPlace;
 import io.omnisql.session.idempotency.KeyedWrite;
 import io.omnisql.session.idempotency.RequestContent;
 import io.omnisql.session.idempotency.SettingsProbe;
 import io.omnisql.session.leader.BackendErrors;
 import io.omnisql.session.leader.Control;
 import io.omnisql.session.leader.Control.Watch;
+import io.omnisql.session.plan.BlockEnd;
 import io.omnisql.session.plan.Effects;
 import io.omnisql.session.plan.LostAttempt;
 import io.omnisql.session.plan.LostAttempt.Cause;
@@ -21,7 +31,6 @@ import io.omnisql.session.plan.SessionChanges;
 import io.omnisql.session.plan.Site;
 import io.omnisql.session.plan.Step;
 import io.omnisql.session.replay.BlockJournal;
-import io.omnisql.session.request.BlockEnd;
 import io.omnisql.session.request.Errors;
 import io.omnisql.session.request.FixedAnswer;
 import io.omnisql.session.request.Request;
@@ -30,16 +39,8 @@ import io.omnisql.session.server.Server;
 import io.omnisql.session.server.Target;
 import io.omnisql.session.server.Target.Loss;
 import io.omnisql.session.state.SessionState;
+import io.omnisql.session.state.Targets;
 import io.omnisql.session.wire.Stages;
-import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.Frames;
-import io.omnisql.postgres.protocol.Outbox;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.protocol.SqlFailure;
-import io.omnisql.postgres.server.CrashReport;
-import io.omnisql.postgres.sql.Footprint;
-import io.omnisql.postgres.sql.Pin;
-import io.omnisql.postgres.sql.Statement.Kind;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -55,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * Does for one request what its {@link RequestMachine} asks for, and tells it what has happened. Each attempt gets its target from the {@link
  * Preparation}, and runs as an {@link Exchange}. Event loop only.
  */
-final class Execution {
+public final class Execution {
     private sealed interface Phase {}
 
     /** The request has no target yet. */
@@ -78,7 +79,18 @@ final class Execution {
     private static final long NO_TIMER = -1;
     private static final Transaction FAILED = new Transaction.Lost('E');
 
-    private final Session session;
+    /** What the executions of one session work with. */
+    record Parts(
+            RequestOwner owner,
+            RequestRunner.Node node,
+            RequestRunner.Client client,
+            SessionFacts facts,
+            Targets targets,
+            BlockWatch blockWatch,
+            Preparation.Parts preparation) {}
+
+    private final Parts parts;
+    private final RequestOwner owner;
     private final SessionState state;
     private final ClientOutput output;
     private final BlockJournal journal;
@@ -103,24 +115,25 @@ final class Execution {
     private boolean isReadyDue;
     private boolean usesKey;
 
-    Execution(Session session, Request request, Transaction transaction, long arrivalNanos) {
-        this.session = session;
-        this.state = session.state();
-        this.output = session.output();
-        this.journal = session.journal();
-        this.replication = session.shared().replication();
+    Execution(Parts parts, Request request, Transaction transaction, long arrivalNanos) {
+        this.parts = parts;
+        this.owner = parts.owner;
+        this.state = parts.facts.state();
+        this.output = parts.client.output();
+        this.journal = parts.facts.journal();
+        this.replication = parts.node.replication();
         this.request = request;
         this.requestBytes = request.heapBytes();
         this.transaction = transaction;
         this.isReadyDue = request.last().endsRequest();
-        this.machine = new RequestMachine(request, transaction.state(), session.facts());
-        this.report = new RequestReport(session.shared().listener().get(), arrivalNanos);
+        this.machine = new RequestMachine(request, transaction.state(), parts.facts);
+        this.report = new RequestReport(parts.node.listener().get(), arrivalNanos);
         this.preparation = new Preparation(
-                session, request, settings -> report.routed(machine.effects(), settings, ReadPlace.REFUSED));
+                parts.preparation, request, settings -> report.routed(machine.effects(), settings, ReadPlace.REFUSED));
     }
 
     /** Starts an attempt, at first and whenever an attempt has ended without an answer. */
-    void dispatch() {
+    public void dispatch() {
         if (phase instanceof Ended) {
             return;
         }
@@ -154,7 +167,8 @@ final class Execution {
             case Step.ReplayBlock replay -> replay(replay);
             case Step.Prepare prepare -> prepare(prepare);
             case Step.OpenFailedBlock(Plan.Run plan) -> openFailedBlock(plan, preparation.target());
-            case Step.Send(Plan.Run plan) -> define(plan, new RefusedStatements(state, request, preparation.target()));
+            case Step.Send(Plan.Run plan) ->
+                define(plan, new RefusedStatements(state.copies(), request, preparation.target()));
             case Step.SendPart(Request part, Plan.Run plan) -> sendPart(part, plan);
             case Step.DropTarget() -> exchange().target().lose(Loss.STALLED);
             case Step.AskLog(Duration timeout) -> askLog(timeout);
@@ -169,10 +183,10 @@ final class Execution {
             case Step.FailBlock(SqlError error) -> failBlock(error, ((Transaction.Block) transaction).target());
             case Step.EndSession(SqlError error) -> {
                 report.failed(machine.effects(), error);
-                session.end(error);
+                owner.end(error);
             }
-            case Step.Terminate(SqlError error) -> session.end(error);
-            case Step.Disconnect() -> session.close();
+            case Step.Terminate(SqlError error) -> owner.end(error);
+            case Step.Disconnect() -> owner.close();
         }
     }
 
@@ -180,7 +194,8 @@ final class Execution {
 
     private void replay(Step.ReplayBlock step) {
         var replay = new BlockReplay(
-                session,
+                parts.preparation,
+                parts.facts,
                 step.recorded(),
                 step.includesRequest() ? request.executed() : List.of(),
                 report.arrivalNanos());
@@ -192,7 +207,7 @@ final class Execution {
             switch (replayed.result()) {
                 case BlockReplay.Continued(Target target) -> transaction = new Transaction.Block(target, 'T');
                 case BlockReplay.Abandoned() -> journal.clear();
-                case BlockReplay.Fatal(SqlError error) -> session.end(error);
+                case BlockReplay.Fatal(SqlError error) -> owner.end(error);
             }
             perform(new Step.Repeat());
         });
@@ -222,13 +237,12 @@ final class Execution {
             return;
         }
         Duration left = state.statementTimeout().minus(report.age());
-        statementTimer =
-                Stages.schedule(session.loop(), left, () -> session.handle(() -> cancel(Errors.STATEMENT_TIMEOUT)));
+        statementTimer = owner.schedule(left, () -> cancel(Errors.STATEMENT_TIMEOUT));
     }
 
     private void openFailedBlock(Plan.Run plan, Target target) {
         journal.clear();
-        call(target.call(new Script().add("BEGIN").fail().end(), 1, Preparation.callLimit(plan.settings())), failed -> {
+        call(target.call(new Script().add("BEGIN").fail().end(), 1, Target.callLimit(plan.settings())), failed -> {
             output.revertReports();
             transaction = failed.succeeded() ? new Transaction.Block(target, 'E') : transaction;
             dispatch();
@@ -237,7 +251,7 @@ final class Execution {
 
     private void define(Plan.Run plan, RefusedStatements refused) {
         Target target = refused.target();
-        Future<Optional<SqlError>> defined = state.hasRefusedStatements() && transaction.status() != 'E'
+        Future<Optional<SqlError>> defined = state.copies().hasRefused() && transaction.status() != 'E'
                 ? refused.prepareNext(plan, !(transaction instanceof Transaction.None))
                 : null;
         if (defined == null) {
@@ -260,7 +274,10 @@ final class Execution {
     }
 
     private void signal(Plan.Run plan, Target target) {
-        signal = signal != null || transaction.status() == 'E' ? signal : LoginSignal.of(session, request);
+        LoginSignal.Sender sender = parts.client.signals();
+        if (signal == null && sender != null && transaction.status() != 'E') {
+            signal = sender.signalIn(request);
+        }
         if (signal == null) {
             send(plan, target);
             return;
@@ -287,12 +304,10 @@ final class Execution {
         }
         Watch logs = watch(plan.delivery(), target);
         report.routed(plan.effects(), plan.settings(), ReadPlace.of(target.server()));
-        journal.begin(
-                !(transaction instanceof Transaction.None),
-                plan.isRecorded() && session.shared().defaults().replays());
+        journal.begin(!(transaction instanceof Transaction.None), plan.isRecorded() && parts.node.replays());
         write(begin(plan, target), request, plan.site() == Site.LEADER ? Control.Start.of(plan, logs) : null);
         if (plan.delivery() == Delivery.WATCHED
-                && (request.last().type() == 'Q' || session.targets().pipelineOpensBlock())) {
+                && (request.last().type() == 'Q' || parts.targets.pipelineOpensBlock())) {
             target.endsWithOwnStatement(); // The leader's COMMIT.
         }
     }
@@ -300,12 +315,12 @@ final class Execution {
     /** Begins to watch the log. Returns what the attempt must log; null for nothing. */
     private @Nullable Watch watch(Delivery delivery, Target target) {
         if (delivery == Delivery.MARKED) {
-            return session.blockWatch().write(target, request.executed().getLast());
+            return parts.blockWatch.write(target, request.executed().getLast());
         }
         if (!delivery.isWatched() || !(target.server() instanceof Server.OfTerm primary)) {
             return null;
         }
-        WatchedWrite begun = session.blockWatch().takeForCommit(target);
+        WatchedWrite begun = parts.blockWatch.takeForCommit(target);
         watch = begun != null ? begun : replication.watch(primary.term());
         Watch.Kind kind = switch (delivery) {
             case WATCHED_COMMIT -> Watch.Kind.COMMIT;
@@ -316,7 +331,7 @@ final class Execution {
     }
 
     /** Continues a request that the thin path has sent, and of whose answer nothing has been taken. */
-    void takeOver(ThinRequest sent) {
+    public void takeOver(ThinRequest sent) {
         attemptNanos = sent.sentNanos();
         watch = sent.watch();
         machine.sent(sent.plan());
@@ -355,7 +370,7 @@ final class Execution {
     }
 
     /** Whether the request runs and needs more messages. */
-    boolean takesInput(boolean isWithinMessage) {
+    public boolean takesInput(boolean isWithinMessage) {
         return phase instanceof Running(Exchange running, Future<?> admission)
                 && admission.isComplete()
                 && !running.target().isFull()
@@ -363,7 +378,7 @@ final class Execution {
     }
 
     /** Takes a later part. */
-    void resume(Request part) {
+    public void resume(Request part) {
         preparation.restartTimeout();
         perform(machine.nextPart(part, exchange().hasFailed()));
     }
@@ -386,7 +401,7 @@ final class Execution {
     }
 
     /** Takes a frame if it belongs to the answer. */
-    boolean take(Target target, Frames received) {
+    public boolean take(Target target, Frames received) {
         if (!(phase instanceof Running(Exchange running, Future<?> _))
                 || !running.target().equals(target)) {
             return false;
@@ -408,11 +423,11 @@ final class Execution {
 
     private void runKeyed(Plan.Run plan, Target target) {
         var content = new RequestContent(request, state.statements().all(), state.dialect());
-        var probe = new SettingsProbe(session.startup().settingNames(), state, request.executed());
+        var probe = new SettingsProbe(parts.client.settingNames(), state, request.executed());
         Exchange announced = announce(target);
         String key = Objects.requireNonNull(plan.settings().idempotencyKey());
-        var write = new KeyedWrite(session.targets(), target, request, key, Control.Start.of(plan, null));
-        Footprint reached = state.latestCode(Site.LEADER).behind(request.executed());
+        var write = new KeyedWrite(parts.targets, target, request, key, Control.Start.of(plan, null));
+        Footprint reached = state.code().latest(Site.LEADER).behind(request.executed());
         await(new Calling(target), write.run(plan.effects().mayCommit(), content, probe), answered -> {
             if (answered.succeeded()) {
                 usesKey = write.hasUsedKey();
@@ -450,9 +465,10 @@ final class Execution {
     private void complete(Exchange answered) {
         Target target = answered.target();
         if (!machine.effects().touchNoData()) {
-            state.saw(
-                    target.appliedIndex(),
-                    target.site() == Site.LEADER && machine.effects().mayWrite());
+            state.position()
+                    .saw(
+                            target.appliedIndex(),
+                            target.site() == Site.LEADER && machine.effects().mayWrite());
         }
         if (cancelling.isComplete()) {
             survey(answered);
@@ -487,7 +503,7 @@ final class Execution {
         }
         release(answered);
         if (isStateLost) {
-            session.end(Errors.SETTINGS_LOST);
+            owner.end(Errors.SETTINGS_LOST);
         }
     }
 
@@ -495,7 +511,7 @@ final class Execution {
         Effects effects = machine.effects();
         report.answered(effects, answered.hasFailed());
         if (effects.mayCommit() || effects.has(Kind.ROLLBACK)) {
-            session.blockWatch().clear();
+            parts.blockWatch.clear();
         }
         char status = answered.status();
         if (status != 'I') {
@@ -511,7 +527,7 @@ final class Execution {
     // ---- after a loss
 
     /** A target of the session has ended. */
-    void lost(Target target, Loss loss) {
+    public void lost(Target target, Loss loss) {
         if (phase instanceof Running(Exchange running, Future<?> _)
                 && running.target().equals(target)) {
             interrupted(running, loss);
@@ -525,7 +541,7 @@ final class Execution {
         LostAttempt.Shown shown = lost.shown();
         boolean isLong = isLong();
         boolean mayHaveRun = !loss.hadNoEffect() && !lost.isWithinOnlyCopy();
-        var inquiry = new LossInquiry(session.loop(), replication, lost.target(), loss);
+        var inquiry = new LossInquiry(owner.context(), replication, lost.target(), loss);
         call(
                 inquiry.cause(Duration.ofNanos(System.nanoTime() - attemptNanos), machine.canRepeat(shown)),
                 cause -> perform(machine.lost(new LostAttempt(cause.result(), isLong, mayHaveRun, shown))));
@@ -537,11 +553,11 @@ final class Execution {
 
     private void askLog(Duration timeout) {
         Target target = exchange().target();
-        var inquiry = new LossInquiry(session.loop(), replication, target, Objects.requireNonNull(target.loss()));
+        var inquiry = new LossInquiry(owner.context(), replication, target, Objects.requireNonNull(target.loss()));
         Buffer fixedAnswer = BlockEnd.isCommit(request) ? FixedAnswer.to(request) : null;
         call(inquiry.askLog(Objects.requireNonNull(watch), fixedAnswer, timeout), found -> {
             logged = found.result();
-            state.saw(logged.index(), logged.index() > 0);
+            state.position().saw(logged.index(), logged.index() > 0);
             perform(machine.logged(logged.outcome()));
         });
     }
@@ -592,7 +608,7 @@ final class Execution {
     // ---- answers of the node
 
     private void answerWithoutServer(boolean staysInBlock) {
-        state.answeredWithoutTarget(request);
+        state.copies().answeredWithoutTarget(request);
         output.add(FixedAnswer.to(request));
         if (!staysInBlock) {
             output.revertReports();
@@ -602,7 +618,7 @@ final class Execution {
 
     private void fail(SqlError error, boolean staysInBlock) {
         report.failed(machine.effects(), error);
-        state.closedWithoutTarget(request);
+        state.copies().closedWithoutTarget(request);
         output.add(RefusedStatements.response(error));
         output.revertReports();
         end(staysInBlock ? FAILED : Transaction.NONE, error.sqlState());
@@ -610,7 +626,7 @@ final class Execution {
 
     private void failBlock(SqlError error, Target target) {
         journal.clear();
-        call(target.call(new Script().fail().end(), 1, Preparation.CALL_MIN), failed -> {
+        call(target.call(new Script().fail().end(), 1, Target.CALL_MIN), failed -> {
             output.add(RefusedStatements.response(error));
             end(failed.succeeded() ? new Transaction.Block(target, 'E') : FAILED, error.sqlState());
         });
@@ -621,7 +637,7 @@ final class Execution {
         state.parseSettings().requestEnded(next instanceof Transaction.Block);
         if (!(next instanceof Transaction.Block)) {
             journal.clear();
-            session.blockWatch().clear();
+            parts.blockWatch.clear();
         }
         if (failure != null) {
             report.listener().failed(failure);
@@ -629,13 +645,13 @@ final class Execution {
         if (usesKey) {
             state.clearKey();
         }
-        session.requestEnded(next, isReadyDue, failure != null);
+        owner.requestEnded(next, isReadyDue, failure != null);
     }
 
     // ---- events of the session
 
     /** The request gets this error, unless PostgreSQL answers it. */
-    void cancel(SqlError error) {
+    public void cancel(SqlError error) {
         machine.cancel(error);
         Target target = switch (phase) {
             case Running running -> running.exchange.target();
@@ -649,44 +665,45 @@ final class Execution {
             dispatch();
         } else if (target != null) {
             Future<Boolean> handled = Stages.within(
-                    session.loop(), Preparation.CALL_MIN, target.cancel().map(true), false);
+                    owner.context(), Target.CALL_MIN, target.cancel().map(true), false);
             cancelling = Future.join(cancelling, handled);
         }
     }
 
     /** Completes when PostgreSQL has handled all requests to cancel, or cannot be reached. */
-    Future<?> cancelling() {
+    public Future<?> cancelling() {
         return cancelling;
     }
 
     /** Whether the client has seen answers since its last transaction ended. */
-    boolean hasShownEffects() {
+    public boolean hasShownEffects() {
         return !(transaction instanceof Transaction.None) || output.hasDelivered();
     }
 
-    void clusterChanged() {
+    /** A term, the primary or the standby has changed. */
+    public void clusterChanged() {
         if (preparation.waitsForServer()) {
             dispatch();
         }
     }
 
     /** Whether the client's messages are at a target, or its answer is being completed. */
-    boolean isUnderWay() {
+    public boolean isUnderWay() {
         return !preparation.waitsForCluster();
     }
 
     /** About the memory that the request uses. */
-    long heapBytes() {
+    public long heapBytes() {
         return requestBytes + (exchange == null ? 0 : exchange.heapBytes());
     }
 
     /** The error with which the session ends now for this reason. It must not deny a commit. */
-    SqlError endingError(SqlError reason) {
+    public SqlError endingError(SqlError reason) {
         return phase instanceof Preparing ? machine.errorFor(reason) : machine.errorWhileRunning(reason);
     }
 
     /** Whether the answer may leave as it arrives. */
-    boolean isRunning() {
+    public boolean isRunning() {
         return phase instanceof Running;
     }
 
@@ -694,18 +711,17 @@ final class Execution {
      * Whether PostgreSQL would commit the request although its client is gone, and that needs the node. A backend notices a closed socket
      * only when it sends.
      */
-    boolean mustFinish() {
+    public boolean mustFinish() {
         return switch (phase) {
-            case Running _ -> machine.effects().mayWrite() && !output.hasDelivered();
+            case Running _ -> machine.mustRunOn(output.hasDelivered());
             case Calling calling when calling.keyed != null -> true;
-            case Preparing _, Calling _, Defining _, Replaying _ ->
-                machine.effects().endsTransaction();
+            case Preparing _, Calling _, Defining _, Replaying _ -> machine.mustStart();
             case Ended _ -> false;
         };
     }
 
     /** Stops a query that nobody waits for. What may write is left to PostgreSQL, which may notice the closed connection. */
-    void clientGone() {
+    public void clientGone() {
         if (phase instanceof Running running && !machine.effects().mayWrite()) {
             var _ = running.exchange.target().cancel();
         } else if (phase instanceof Defining(Target target)) {
@@ -713,14 +729,15 @@ final class Execution {
         }
     }
 
-    void close() {
+    /** Stops all waits. Nothing more reaches the client. */
+    public void close() {
         Phase last = phase;
         phase = new Ended();
         if (last instanceof Replaying(BlockReplay replay)) {
             replay.stop();
         }
         if (statementTimer != NO_TIMER) {
-            session.loop().owner().cancelTimer(statementTimer);
+            owner.cancelTimer(statementTimer);
         }
         preparation.stop();
         stopWatching();
@@ -737,7 +754,7 @@ final class Execution {
             return;
         }
         phase = waiting;
-        var _ = future.onComplete(result -> session.handle(() -> {
+        var _ = future.onComplete(result -> owner.handle(() -> {
             if (phase == waiting) {
                 next.accept(result);
             }

@@ -1,5 +1,7 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.sql.StoredCode;
 import io.omnisql.session.plan.ClusterView;
 import io.omnisql.session.plan.RequestMachine;
 import io.omnisql.session.plan.SessionView;
@@ -9,8 +11,6 @@ import io.omnisql.session.request.PreparedStatements;
 import io.omnisql.session.request.Request;
 import io.omnisql.session.state.ReadPlacement;
 import io.omnisql.session.state.SessionState;
-import io.omnisql.postgres.login.ClientSettings;
-import io.omnisql.postgres.sql.StoredCode;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ record SessionFacts(SessionState state, ReadPlacement placement, BlockJournal jo
 
     @Override
     public StoredCode code(Site site) {
-        return state.latestCode(site);
+        return state.code().latest(site);
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
 import io.omnisql.session.server.Server;
 import io.omnisql.session.wire.Stages;

@@ -1,5 +1,11 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.session.leader.Control;
 import io.omnisql.session.plan.Plan;
 import io.omnisql.session.plan.Site;
@@ -7,13 +13,7 @@ import io.omnisql.session.request.Errors;
 import io.omnisql.session.request.Message;
 import io.omnisql.session.request.Request;
 import io.omnisql.session.server.Target;
-import io.omnisql.session.state.SessionState;
-import io.omnisql.postgres.login.ReadLevel;
-import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.Messages;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.sql.Statement;
-import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.session.state.StatementCopies;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashSet;
@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  * or they need the role or the search path that the open transaction has set. Event loop only.
  */
 final class RefusedStatements {
-    private final SessionState state;
+    private final StatementCopies copies;
     private final Request request;
     private final Target target;
     private final Set<String> tried = new HashSet<>();
 
-    RefusedStatements(SessionState state, Request request, Target target) {
-        this.state = state;
+    RefusedStatements(StatementCopies copies, Request request, Target target) {
+        this.copies = copies;
         this.request = request;
         this.target = target;
     }
@@ -75,7 +75,7 @@ final class RefusedStatements {
         }
         for (Statement statement : request.executed()) {
             if (statement.isDeallocation() && isDue(statement.name())) {
-                return state.prepareDeallocation(target, statement.name(), Preparation.callLimit(run.settings()))
+                return copies.prepareDeallocation(target, statement.name(), Target.callLimit(run.settings()))
                         .map(Optional.empty());
             }
         }
@@ -88,7 +88,7 @@ final class RefusedStatements {
     }
 
     private boolean isDue(String name) {
-        return state.isRefusedAt(target, name) && tried.add(name);
+        return copies.isRefusedAt(target, name) && tried.add(name);
     }
 
     /** A request that a standby answers with 26000 runs again on the primary. */
@@ -98,8 +98,8 @@ final class RefusedStatements {
         Buffer start = isPrimary
                 ? Control.Start.plain(needsMajority, run.settings().timeout()).encode()
                 : Buffer.buffer();
-        return state.prepareAgain(target, name, start, isInBlock, Preparation.callLimit(run.settings()))
+        return copies.prepareAgain(target, name, start, isInBlock, Target.callLimit(run.settings()))
                 .map(error -> error.or(() -> Optional.of(Errors.RESULT_TYPE_CHANGED))
-                        .filter(_ -> isFirst && isPrimary && state.isRefusedAt(target, name)));
+                        .filter(_ -> isFirst && isPrimary && copies.isRefusedAt(target, name)));
     }
 }

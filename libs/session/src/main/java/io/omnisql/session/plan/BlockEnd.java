@@ -1,8 +1,9 @@
-package io.omnisql.session.request;
+package io.omnisql.session.plan;
 
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.session.request.Request;
 
 /** The requests that end a transaction block. */
 public final class BlockEnd {

@@ -1,16 +1,16 @@
-package io.omnisql.session;
+package io.omnisql.session.execution;
 
-import io.omnisql.session.cluster.Replication;
-import io.omnisql.session.plan.Site;
-import io.omnisql.session.state.SessionState;
-import io.omnisql.session.state.Targets;
-import io.omnisql.session.wire.Link;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.sql.Pin;
+import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.plan.Site;
+import io.omnisql.session.state.SessionState;
+import io.omnisql.session.state.Targets;
+import io.omnisql.session.wire.Link;
 import io.vertx.core.buffer.Buffer;
 
 /**
@@ -18,7 +18,7 @@ import io.vertx.core.buffer.Buffer;
  * a primary from a replica by settings, so a member shows itself as a primary while it has a leader, and otherwise as a standby. Event
  * loop only.
  */
-final class ClientOutput {
+public final class ClientOutput {
     /** More than the largest answer that a watched write logs. */
     private static final int HELD_BYTES_MAX = 96 << 10;
 
@@ -35,14 +35,16 @@ final class ClientOutput {
     private boolean hasReportedStandby;
     private String reportedVersion = "";
 
-    ClientOutput(Link client, SessionState state, Replication replication) {
+    /** Nothing is held yet. */
+    public ClientOutput(Link client, SessionState state, Replication replication) {
         this.client = client;
         this.state = state;
         this.replication = replication;
         this.keepalives = new Keepalives(client);
     }
 
-    Keepalives keepalives() {
+    /** The TCP settings of the client's connection. */
+    public Keepalives keepalives() {
         return keepalives;
     }
 
@@ -58,15 +60,17 @@ final class ClientOutput {
     }
 
     /** Whether only the start of a large message has been added. */
-    boolean isWithinMessage() {
+    public boolean isWithinMessage() {
         return isWithinMessage;
     }
 
-    void add(Buffer message) {
+    /** Adds a whole message. */
+    public void add(Buffer message) {
         out.add(message);
     }
 
-    void pass(Frames frame) {
+    /** Adds a frame as it is. */
+    public void pass(Frames frame) {
         frame.passTo(out);
         isWithinMessage = !frame.isLast();
     }
@@ -81,7 +85,7 @@ final class ClientOutput {
     }
 
     /** Adds a ParameterStatus, unless the client knows the value. */
-    void report(Buffer message) {
+    public void report(Buffer message) {
         String name = Messages.text(message, Frames.HEADER_BYTES);
         String value = Messages.text(message, Frames.HEADER_BYTES + name.length() + 1);
         if (name.equals(IN_HOT_STANDBY)) {
@@ -95,7 +99,7 @@ final class ClientOutput {
     }
 
     /** Tells the client if its session has moved to another version, because drivers choose their queries by it. */
-    void reportVersion(String version) {
+    public void reportVersion(String version) {
         if (!version.equals(reportedVersion)) {
             reportedVersion = version;
             add(BackendMessage.parameterStatus(Targets.SERVER_VERSION, version));
@@ -103,7 +107,7 @@ final class ClientOutput {
     }
 
     /** Tells a client that has logged in without a leader that it can write now, as PostgreSQL does after a promotion. */
-    void reportLeader() {
+    public void reportLeader() {
         if (hasReportedStandby && !refusesWrites()) {
             report(BackendMessage.parameterStatus(IN_HOT_STANDBY, onOff(false)));
         }
@@ -123,7 +127,8 @@ final class ClientOutput {
         boolean showsDefaultMode = setting.equals("transaction_read_only") && !isInBlock;
         String own = setting.startsWith(ClientSettings.PREFIX) ? setting.substring(ClientSettings.PREFIX.length()) : "";
         if (own.equals(ClientSettings.APPLIED_INDEX)) {
-            add(BackendMessage.row(Long.toString(Math.max(replication.appliedIndex(), state.seenIndex()))));
+            add(BackendMessage.row(Long.toString(
+                    Math.max(replication.appliedIndex(), state.position().seenIndex()))));
         } else if (own.equals(ClientSettings.PINNED)) {
             Pin pin = state.pin();
             add(BackendMessage.row(pin == null ? "no" : pin.text()));
@@ -142,17 +147,17 @@ final class ClientOutput {
     }
 
     /** The bytes that it has not written yet. */
-    int size() {
+    public int size() {
         return out.size();
     }
 
     /** Whether it has more than it may hold back. */
-    boolean isOverfull() {
+    public boolean isOverfull() {
         return out.size() > HELD_BYTES_MAX;
     }
 
     /** Writes what need not be held any longer. */
-    void flush() {
+    public void flush() {
         isHolding &= !isOverfull();
         if (!isHolding && out.size() > 0) {
             hasDelivered = true;
@@ -162,7 +167,7 @@ final class ClientOutput {
     }
 
     /** Writes everything. */
-    void release() {
+    public void release() {
         isHolding = false;
         flush();
     }
