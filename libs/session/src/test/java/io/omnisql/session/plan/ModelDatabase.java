@@ -19,13 +19,13 @@ final class ModelDatabase {
     private char status = 'I';
 
     /** One statement of a client, with the number of its write or its tenant. */
-    record Action(Type type, int number) {
+    record Action(Command type, int number) {
         String sql() {
             return type.sql;
         }
     }
 
-    enum Type {
+    enum Command {
         READ("TABLE t"),
         LOCAL_READ("/* omnisql: read_level=local */ SELECT reads()"),
         INSERT("INSERT INTO t VALUES (1)"),
@@ -46,7 +46,7 @@ final class ModelDatabase {
 
         private final String sql;
 
-        Type(String sql) {
+        Command(String sql) {
             this.sql = sql;
         }
 
@@ -71,11 +71,11 @@ final class ModelDatabase {
     /** Runs a statement to its end. Returns the SQLSTATE of its error, or null. As in PostgreSQL, the COMMIT of a failed block has none. */
     @Nullable
     String run(Action action, int tenant, boolean isReadOnly) {
-        if (action.type == Type.COMMIT || action.type == Type.ROLLBACK) {
-            end(action.type == Type.COMMIT && status == 'T');
+        if (action.type == Command.COMMIT || action.type == Command.ROLLBACK) {
+            end(action.type == Command.COMMIT && status == 'T');
         } else if (status == 'E') {
             return SqlState.IN_FAILED_SQL_TRANSACTION;
-        } else if (action.type == Type.BEGIN) {
+        } else if (action.type == Command.BEGIN) {
             status = 'T';
         } else if (action.type.writes() && isReadOnly) {
             return fail(SqlState.READ_ONLY_SQL_TRANSACTION);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.session.plan.ModelDatabase.Action;
-import io.omnisql.session.plan.ModelDatabase.Type;
+import io.omnisql.session.plan.ModelDatabase.Command;
 import io.omnisql.session.plan.SimulatedSession.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestSimulation {
     private static final int TRANSACTIONS = 150;
-    private static final List<Type> ALONE = Arrays.stream(Type.values())
-            .filter(type -> type.compareTo(Type.CALL) <= 0)
+    private static final List<Command> ALONE = Arrays.stream(Command.values())
+            .filter(type -> type.compareTo(Command.CALL) <= 0)
             .toList();
-    private static final List<Type> IN_BLOCK =
-            List.of(Type.INSERT, Type.WRITING_QUERY, Type.READ, Type.PIPELINE, Type.CLEANUP);
+    private static final List<Command> IN_BLOCK =
+            List.of(Command.INSERT, Command.WRITING_QUERY, Command.READ, Command.PIPELINE, Command.CLEANUP);
 
     /** After these a client must find out by itself. */
     private static final Set<String> UNKNOWN = Set.of(
@@ -75,7 +75,7 @@ public final class RequestSimulation {
             }
             if (random.nextInt(5) == 0) {
                 tenant = ++lastNumber;
-                Reply _ = send(new Action(Type.SET, tenant), Duration.ZERO);
+                Reply _ = send(new Action(Command.SET, tenant), Duration.ZERO);
             }
             if (random.nextBoolean()) {
                 autocommit();
@@ -92,13 +92,13 @@ public final class RequestSimulation {
     }
 
     private void block() {
-        Reply _ = send(new Action(Type.BEGIN, 0), Duration.ZERO);
+        Reply _ = send(new Action(Command.BEGIN, 0), Duration.ZERO);
         List<Integer> writes = new ArrayList<>();
         Duration age = Duration.ZERO;
         boolean isExpired = false;
         for (int left = random.nextInt(5); left >= 0; left--) {
-            var action =
-                    new Action(left == 0 ? Type.COMMIT : IN_BLOCK.get(random.nextInt(IN_BLOCK.size())), ++lastNumber);
+            var action = new Action(
+                    left == 0 ? Command.COMMIT : IN_BLOCK.get(random.nextInt(IN_BLOCK.size())), ++lastNumber);
             Duration pause = Duration.ofSeconds(random.nextInt(4) == 0 ? random.nextInt(14) : 0);
             age = age.plus(pause);
             isExpired |= pause.compareTo(SimulatedSession.LIMITS.idle()) >= 0
@@ -107,10 +107,10 @@ public final class RequestSimulation {
             if (action.type().writes()) {
                 writes.add(action.number());
             }
-            if (action.type() == Type.COMMIT) {
+            if (action.type() == Command.COMMIT) {
                 checkOutcome(writes, reply);
-            } else if (reply.error() != null && action.type() != Type.CLEANUP) {
-                Reply _ = send(new Action(Type.ROLLBACK, 0), Duration.ZERO);
+            } else if (reply.error() != null && action.type() != Command.CLEANUP) {
+                Reply _ = send(new Action(Command.ROLLBACK, 0), Duration.ZERO);
                 assertThat(writes)
                         .as("writes of a block that was rolled back")
                         .allMatch(write -> database.commits(write) == 0);
@@ -160,7 +160,7 @@ public final class RequestSimulation {
         return reply;
     }
 
-    private char statusAfter(Type type, boolean hasFailed) {
+    private char statusAfter(Command type, boolean hasFailed) {
         return switch (type) {
             case COMMIT, ROLLBACK -> 'I';
             case BEGIN -> 'T';

@@ -13,7 +13,7 @@ import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.session.plan.LostAttempt.Cause;
 import io.omnisql.session.plan.LostAttempt.Shown;
 import io.omnisql.session.plan.ModelDatabase.Action;
-import io.omnisql.session.plan.ModelDatabase.Type;
+import io.omnisql.session.plan.ModelDatabase.Command;
 import io.omnisql.session.plan.RequestMachine.Outcome;
 import io.omnisql.session.request.Errors;
 import io.omnisql.session.request.PreparedStatements;
@@ -32,13 +32,14 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedSession implements RequestMachine.Facts {
     static final BlockLimits LIMITS = new BlockLimits(Duration.ofSeconds(10), Duration.ofSeconds(12));
     private static final int STEPS_MAX = 500;
-    private static final Map<Type, Request> REQUESTS = Arrays.stream(Type.values())
+    private static final Map<Command, Request> REQUESTS = Arrays.stream(Command.values())
             .collect(Collectors.toMap(
                     type -> type,
-                    type -> type == Type.PIPELINE
+                    type -> type == Command.PIPELINE
                             ? Examples.part("TABLE t", FrontendMessage.FLUSH)
                             : Examples.request(new Action(type, 0).sql())));
-    private static final Request LATER_PART = Examples.part(new Action(Type.PIPELINE, 0).sql(), FrontendMessage.SYNC);
+    private static final Request LATER_PART =
+            Examples.part(new Action(Command.PIPELINE, 0).sql(), FrontendMessage.SYNC);
 
     /**
      * What the client gets.
@@ -160,7 +161,7 @@ final class SimulatedSession implements RequestMachine.Facts {
             for (int steps = 0; step != null; steps++) {
                 assertThat(steps).as("steps of one request").isLessThan(STEPS_MAX);
                 seenSteps.add(step.getClass().getSimpleName());
-                if (action.type() != Type.CLEANUP
+                if (action.type() != Command.CLEANUP
                         && random.nextInt(1_000) < faultPercent) { // Nobody waits for a cleanup.
                     machine.cancel(Errors.CANCELED);
                 }
@@ -178,7 +179,7 @@ final class SimulatedSession implements RequestMachine.Facts {
         /** One PostgreSQL would have read the whole request before the end of the connection. */
         private @Nullable Step dropForGoneClient(Step step, int steps) {
             seenSteps.add("GoneClient");
-            boolean commits = action.type() == (transaction.isInBlock() ? Type.COMMIT : Type.INSERT);
+            boolean commits = action.type() == (transaction.isInBlock() ? Command.COMMIT : Command.INSERT);
             boolean isFirstAttempt = steps <= 1 && (step instanceof Step.Prepare || step instanceof Step.Send);
             assertThat(commits && isFirstAttempt)
                     .as("a commit is dropped with its client")
@@ -204,7 +205,7 @@ final class SimulatedSession implements RequestMachine.Facts {
                 case Step.ReplayBlock _ -> replay();
                 case Step.Prepare prepare -> machine.prepared(prepare(prepare));
                 case Step.OpenFailedBlock(Plan.Run plan) -> {
-                    String _ = database.run(new Action(Type.BEGIN, 0), tenant, false);
+                    String _ = database.run(new Action(Command.BEGIN, 0), tenant, false);
                     String _ = database.fail(SqlState.INTERNAL_ERROR);
                     transaction = new TransactionState('E', plan.site());
                     yield begin();
@@ -274,7 +275,7 @@ final class SimulatedSession implements RequestMachine.Facts {
         }
 
         private Step send(Plan.Run plan) {
-            if (action.type() != Type.PIPELINE) {
+            if (action.type() != Command.PIPELINE) {
                 return isFaulty() ? loseAttempt(plan, true) : answer(plan);
             }
             return isFaulty() ? loseAttempt(plan, false) : machine.nextPart(LATER_PART, false);
@@ -328,10 +329,10 @@ final class SimulatedSession implements RequestMachine.Facts {
         }
 
         private @Nullable Step complete() {
-            if (action.type() == Type.SET && failure == null) {
+            if (action.type() == Command.SET && failure == null) {
                 tenant = action.number();
             }
-            if (database.status() == 'T' && (action.type() == Type.BEGIN || !journal.isEmpty())) {
+            if (database.status() == 'T' && (action.type() == Command.BEGIN || !journal.isEmpty())) {
                 journal.add(action);
             }
             return end(
