@@ -39,6 +39,8 @@ record GreedyClient(TestNode node, Kind kind, int bytes, int messagesRead) {
         NAMED_STATEMENTS,
         LARGE_SETTING,
         JSON_OVER_HTTP,
+        UNREAD_ROWS_OVER_HTTP,
+        UNREAD_VALUE_OVER_HTTP,
         UNREAD_NOTIFICATIONS
     }
 
@@ -53,9 +55,11 @@ record GreedyClient(TestNode node, Kind kind, int bytes, int messagesRead) {
 
     /** For HTTP, the result only serves as a socket. */
     WireClient connect() throws IOException {
-        return kind == Kind.JSON_OVER_HTTP
-                ? new WireClient(node.httpPort())
-                : WireClient.open(node.sqlPort(), ROLE, DATABASE);
+        return usesHttp() ? new WireClient(node.httpPort()) : WireClient.open(node.sqlPort(), ROLE, DATABASE);
+    }
+
+    private boolean usesHttp() {
+        return kind.name().endsWith("_OVER_HTTP");
     }
 
     /** Blocks while the node does not read. A listener falls behind for the given time before it sends a query. */
@@ -67,9 +71,12 @@ record GreedyClient(TestNode node, Kind kind, int bytes, int messagesRead) {
             case LARGE_SETTING ->
                 connection.start("SELECT length(set_config('greedy.value', repeat('x', " + bytes + "), false))");
             case JSON_OVER_HTTP -> postJson(connection);
+            case UNREAD_ROWS_OVER_HTTP ->
+                postQuery(connection, "SELECT repeat('x', 1000) FROM generate_series(1, " + bytes / 1000 + ")");
+            case UNREAD_VALUE_OVER_HTTP -> postQuery(connection, "SELECT repeat('x', " + bytes + ") || chr(8364)");
             case UNREAD_NOTIFICATIONS -> listen(connection, lag);
         }
-        for (int i = 0; i < messagesRead && kind != Kind.JSON_OVER_HTTP; i++) {
+        for (int i = 0; i < messagesRead && !usesHttp(); i++) {
             connection.next();
         }
     }
@@ -102,16 +109,25 @@ record GreedyClient(TestNode node, Kind kind, int bytes, int messagesRead) {
         String element = "{\"n\":1},";
         String end = "{}]]}";
         int elements = bytes / element.length();
-        String head = String.join(
+        connection.send(Buffer.buffer(head(start.length() + elements * element.length() + end.length()) + start));
+        sendRepeated(connection, element, elements);
+        connection.send(Buffer.buffer(end));
+    }
+
+    private void postQuery(WireClient connection, String sql) {
+        String body = "{\"sql\": \"" + sql + "\"}";
+        connection.send(Buffer.buffer(head(body.length()) + body));
+    }
+
+    private String head(int bodyBytes) {
+        return String.join(
                 "\r\n",
                 "POST /v1/sql HTTP/1.1",
                 "Host: 127.0.0.1:" + node.httpPort(),
                 "Authorization: Basic " + Base64.getEncoder().encodeToString((ROLE + ":" + PASSWORD).getBytes(UTF_8)),
                 "Content-Type: application/json",
-                "Content-Length: " + (start.length() + elements * element.length() + end.length()));
-        connection.send(Buffer.buffer(head + "\r\n\r\n" + start));
-        sendRepeated(connection, element, elements);
-        connection.send(Buffer.buffer(end));
+                "Content-Length: " + bodyBytes,
+                "\r\n");
     }
 
     /** Sends a Query that ends with a literal of this size. Unlike a comment, pg_stat_statements does not store that. */

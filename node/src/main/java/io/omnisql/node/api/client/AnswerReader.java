@@ -11,7 +11,6 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ final class AnswerReader {
     private static final int CHUNK_BYTES = 64 << 10;
 
     private final CompletableFuture<TransactionEnd> answer = new CompletableFuture<>();
-    private final IntPredicate memory;
+    private final ResultSpace memory;
     private final Runnable cancel;
     private final Predicate<Frames> filter;
     private final List<Result> results = new ArrayList<>();
@@ -31,8 +30,8 @@ final class AnswerReader {
     private @Nullable ErrorFields error;
     private boolean isTooLarge;
 
-    /** {@code memory} reserves bytes for results or returns false. {@code cancel} is called once when they no longer fit. */
-    AnswerReader(IntPredicate memory, Runnable cancel) {
+    /** {@code cancel} is called once when the results no longer fit. */
+    AnswerReader(ResultSpace memory, Runnable cancel) {
         this(memory, cancel, frame -> true);
     }
 
@@ -41,7 +40,7 @@ final class AnswerReader {
         this(bytes -> true, () -> {}, limit::admits);
     }
 
-    private AnswerReader(IntPredicate memory, Runnable cancel, Predicate<Frames> filter) {
+    private AnswerReader(ResultSpace memory, Runnable cancel, Predicate<Frames> filter) {
         this.memory = memory;
         this.cancel = cancel;
         this.filter = filter;
@@ -54,7 +53,7 @@ final class AnswerReader {
 
     /** Takes the next message, or a piece of a row. */
     void take(Frames frame) {
-        if ("DTN".indexOf(frame.type()) >= 0 && !(filter.test(frame) && reserve(frame.size()))) {
+        if ("DTN".indexOf(frame.type()) >= 0 && !(filter.test(frame) && reserve(frame))) {
             return;
         }
         switch (frame.type()) {
@@ -95,8 +94,14 @@ final class AnswerReader {
         };
     }
 
-    private boolean reserve(int bytes) {
-        if (!isTooLarge && !memory.test(bytes)) {
+    private boolean fits(Frames frame) {
+        boolean beginsRow = frame.type() == 'D' && frame.isFirst();
+        return memory.reserve(frame.size())
+                && (!beginsRow || memory.reserveForDecoding(frame.bytes().getInt(1)));
+    }
+
+    private boolean reserve(Frames frame) {
+        if (!isTooLarge && !fits(frame)) {
             isTooLarge = true;
             cancel.run();
         }

@@ -22,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,17 +76,15 @@ public final class LocalClient implements AutoCloseable {
         }
     }
 
-    /** Executes statements whose results are small; see {@link #execute(List, long, IntPredicate)}. */
+    /** Executes statements whose results are small; see {@link #execute(List, long, ResultSpace)}. */
     public TransactionEnd execute(List<SqlWithParameters> statements, long deadlineNanos) {
         return execute(statements, deadlineNanos, ownMemory());
     }
 
     /**
      * Executes statements as one pipeline with one Sync, and cancels them at the deadline. Returns a few seconds later at most.
-     *
-     * @param memory reserves this many bytes for the results, or returns false; called on an event loop
      */
-    public TransactionEnd execute(List<SqlWithParameters> statements, long deadlineNanos, IntPredicate memory) {
+    public TransactionEnd execute(List<SqlWithParameters> statements, long deadlineNanos, ResultSpace memory) {
         Buffer messages = Buffer.buffer();
         statements.forEach(
                 statement -> messages.appendBuffer(FrontendMessage.run(statement.sql(), statement.parameters())));
@@ -159,7 +156,7 @@ public final class LocalClient implements AutoCloseable {
         session.close();
     }
 
-    private CompletableFuture<TransactionEnd> send(Buffer messages, IntPredicate memory) {
+    private CompletableFuture<TransactionEnd> send(Buffer messages, ResultSpace memory) {
         return send(messages, new AnswerReader(memory, this::cancel));
     }
 
@@ -207,7 +204,7 @@ public final class LocalClient implements AutoCloseable {
         }
     }
 
-    private static IntPredicate ownMemory() {
+    private static ResultSpace ownMemory() {
         var used = new AtomicInteger();
         return bytes -> used.addAndGet(bytes) <= BYTES_MAX;
     }

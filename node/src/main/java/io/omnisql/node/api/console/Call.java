@@ -4,6 +4,7 @@ import io.omnisql.node.api.http.BodyStream;
 import io.omnisql.node.api.http.JsonProblem;
 import io.omnisql.node.api.http.RequestBodies;
 import io.omnisql.node.api.http.RequestRefused;
+import io.omnisql.node.api.http.ResponseStream;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jboss.logging.Logger;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
@@ -104,13 +104,7 @@ final class Call {
 
     /** Answers with this value as JSON. */
     void send(Object value) throws IOException {
-        ResponseStream body = begin(JSON_TYPE);
-        try {
-            JSON.writeValue(body, value);
-        } catch (JacksonIOException e) {
-            throw e.getCause();
-        }
-        body.end();
+        begin(JSON_TYPE).sendJson(JSON, value);
     }
 
     /** Answers with JSON that is encoded already. */

@@ -1,5 +1,6 @@
 package io.omnisql.node.api.http;
 
+import io.omnisql.node.api.client.ResultSpace;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.session.memory.MemoryBudget;
@@ -7,6 +8,9 @@ import io.omnisql.session.memory.MemoryBudget;
 /** Bounds the memory for the results of one request, and takes it from the budget. Thread-safe; never blocks. */
 public final class ResultMemory {
     private static final int STEP_BYTES = 16 << 10;
+
+    /** A row becomes one message, and then texts, whose characters can take two bytes. */
+    private static final int DECODING_COPIES = 4;
 
     private final MemoryBudget budget;
     private final int resultBytesMax;
@@ -27,27 +31,38 @@ public final class ResultMemory {
     }
 
     /** The memory of one request's results. It counts until the claim is closed. */
-    public final class Claim implements AutoCloseable {
+    public final class Claim implements ResultSpace, AutoCloseable {
         private final long claimBytesMax;
         private final MemoryBudget.Account account = budget.open();
         private long bytes;
+        private long decodingBytes;
         private boolean isAboveLimit;
 
         private Claim(long claimBytesMax) {
             this.claimBytesMax = claimBytesMax;
         }
 
-        /** Reserves more bytes, or returns false. */
+        @Override
         public synchronized boolean reserve(int more) {
             isAboveLimit = bytes + more > claimBytesMax;
-            long total = Math.ceilDiv(bytes + more, STEP_BYTES) * STEP_BYTES;
-            if (isAboveLimit
-                    || (total > account.reserved()
-                            && !(account.makeRoomFor(total - account.reserved()) && account.tryReserve(total)))) {
+            if (isAboveLimit || !growTo(bytes + more + decodingBytes)) {
                 return false;
             }
             bytes += more;
             return true;
+        }
+
+        @Override
+        public synchronized boolean reserveForDecoding(int rowBytes) {
+            isAboveLimit = rowBytes > claimBytesMax;
+            decodingBytes = Math.max(decodingBytes, (long) DECODING_COPIES * rowBytes);
+            return !isAboveLimit && growTo(bytes + decodingBytes);
+        }
+
+        private boolean growTo(long size) {
+            long total = Math.ceilDiv(size, STEP_BYTES) * STEP_BYTES;
+            return total <= account.reserved()
+                    || (account.makeRoomFor(total - account.reserved()) && account.tryReserve(total));
         }
 
         /** The error for a request whose reservation failed. It asks for a retry only if the request had no effect. */

@@ -4,6 +4,7 @@ import io.omnisql.node.api.connections.HttpConnections;
 import io.omnisql.postgres.protocol.SqlState;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.HeaderParam;
@@ -14,8 +15,10 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /** SQL over HTTP. */
 @Path("/v1/sql")
@@ -36,12 +39,12 @@ public class SqlResource {
         service = running;
     }
 
-    /** Checks the client's password, executes the request and returns the outcome. */
+    /** Checks the client's password, executes the request and sends the outcome. */
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
     @Produces(MediaType.APPLICATION_JSON)
     @RunOnVirtualThread
-    public Response execute(
+    public void execute(
             @HeaderParam(HttpHeaders.AUTHORIZATION) @Nullable String authorization,
             @HeaderParam("Idempotency-Key") @Nullable String idempotencyKey,
             @HeaderParam("OmniSQL-Read-Level") @Nullable String readLevel,
@@ -56,24 +59,35 @@ public class SqlResource {
             SqlService.Authenticated caller = running.login(authorization, HttpRules.clientOf(request));
             connections.authenticated(request);
             var headers = new SqlCallReader.Headers(readLevel, idempotencyKey);
-            return switch (running.execute(caller, new BodyStream(request, SILENCE_MAX), length, headers)) {
-                case SqlResponse done -> Response.ok(done).build();
-                case ErrorResponse error -> failed(error);
-            };
+            try (ResultMemory.Claim claim = running.claimMemory()) {
+                send(request, running.execute(caller, new BodyStream(request, SILENCE_MAX), length, headers, claim));
+            }
         } catch (RequestRefused refused) {
-            return failed(ErrorResponse.of(Outcome.NOT_DONE, refused.error()));
+            send(request, ErrorResponse.of(Outcome.NOT_DONE, refused.error()));
         }
     }
 
-    private static Response failed(ErrorResponse response) {
-        Response.Status status = HttpStatus.of(response.error().sqlstate());
-        var builder = Response.status(status).entity(response).type(MediaType.APPLICATION_JSON_TYPE);
+    /** Quarkus would collect the whole body in memory, beyond the budget. */
+    private static void send(HttpServerRequest request, ResponseBody body) {
+        HttpServerResponse response =
+                request.response().putHeader(HttpHeaders.CONTENT_TYPE, "application/json;charset=UTF-8");
+        if (body instanceof ErrorResponse failed) {
+            setStatus(response, HttpStatus.of(failed.error().sqlstate()));
+        }
+        try {
+            new ResponseStream(response).sendJson(JsonMapper.shared(), body);
+        } catch (IOException unread) {
+            var _ = request.connection().close();
+        }
+    }
+
+    private static void setStatus(HttpServerResponse response, Response.Status status) {
+        response.setStatusCode(status.getStatusCode());
         if (status == Response.Status.UNAUTHORIZED) {
-            builder.header(HttpHeaders.WWW_AUTHENTICATE, "Basic realm=\"OmniSQL\", charset=\"UTF-8\"");
+            response.putHeader(HttpHeaders.WWW_AUTHENTICATE, "Basic realm=\"OmniSQL\", charset=\"UTF-8\"");
         }
         if (status == Response.Status.SERVICE_UNAVAILABLE) {
-            builder.header(HttpHeaders.RETRY_AFTER, 1);
+            response.putHeader(HttpHeaders.RETRY_AFTER, "1");
         }
-        return builder.build();
     }
 }

@@ -131,27 +131,36 @@ public final class SqlService implements AutoCloseable {
         return memory.largeClaim(bytesMax);
     }
 
-    /** Reads a request and executes all its statements as one transaction. */
-    ResponseBody execute(Authenticated caller, BodyStream stream, @Nullable Long length, SqlCallReader.Headers headers)
+    /** Opens a claim on the memory for the results of one request. */
+    ResultMemory.Claim claimMemory() {
+        return memory.claim();
+    }
+
+    /** Reads a request and executes all its statements as one transaction. The result needs the claim until it is sent. */
+    ResponseBody execute(
+            Authenticated caller,
+            BodyStream stream,
+            @Nullable Long length,
+            SqlCallReader.Headers headers,
+            ResultMemory.Claim claim)
             throws RequestRefused {
         try (RequestBodies.Body body = bodies.open()) {
             SqlCall call = new SqlCallReader(defaultTimeout).read(body.read(stream, length), headers, body::reserve);
             HttpRules.checkDatabase(caller.rules, caller.client, call.database());
             try (Place _ = admit()) {
-                return execute(caller.login, call);
+                return execute(caller.login, call, claim);
             }
         }
     }
 
-    private ResponseBody execute(Login login, SqlCall call) throws RequestRefused {
+    private ResponseBody execute(Login login, SqlCall call, ResultMemory.Claim claim) throws RequestRefused {
         long deadline = System.nanoTime() + call.timeout().toNanos();
         StatementPlan plan = StatementPlan.of(call.statements(), call.idempotencyKey() != null);
         ReadLevel level = Optional.ofNullable(call.level()).or(plan::asked).orElse(defaultLevel);
-        try (var lease = pool.acquire(new ClientPool.Key(login, startup(login, call, level)), deadline);
-                var claim = memory.claim()) {
+        try (var lease = pool.acquire(new ClientPool.Key(login, startup(login, call, level)), deadline)) {
             LocalClient client = lease.client();
             prepare(client, call, deadline);
-            return switch (client.execute(plan.pipeline(), deadline, claim::reserve)) {
+            return switch (client.execute(plan.pipeline(), deadline, claim)) {
                 case TransactionEnd.Committed(List<Result> results) ->
                     new SqlResponse(
                             Outcome.DONE,

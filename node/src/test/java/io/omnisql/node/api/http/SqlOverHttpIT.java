@@ -11,6 +11,11 @@ import java.net.http.HttpResponse;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -318,6 +323,21 @@ class SqlOverHttpIT {
         String failure = failure("{\"sql\": \"INSERT INTO t VALUES (1) RETURNING repeat('x', 17000000)\"}");
 
         assertThat(failure + " " + rows(COUNT)).isIn("413 not_done 54000 none [[0]]", "413 done 54000 none [[1]]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"repeat('x', 1000) FROM generate_series(1, 10000)", "repeat('x', 15000000) || chr(8364)"})
+    void largeResultsAtOnceAreAnsweredOrRefused(String query) {
+        String json = inDatabase("{\"sql\": \"SELECT " + query + "\"}");
+        List<Future<Integer>> statuses = new ArrayList<>();
+
+        try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < 20; i++) {
+                statuses.add(clients.submit(() -> calls.sql(json, login()).statusCode()));
+            }
+        }
+
+        assertThat(statuses).map(Future::resultNow).contains(200).isSubsetOf(200, 413, 503);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.omnisql.node.api.console;
+package io.omnisql.node.api.http;
 
 import io.omnisql.base.concurrent.Blocking;
 import io.vertx.core.buffer.Buffer;
@@ -6,9 +6,11 @@ import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The body of a response. Writing blocks while the client does not read, so that a large body takes no memory. Not thread-safe. */
-final class ResponseStream extends OutputStream {
+public final class ResponseStream extends OutputStream {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final Duration WRITE_MAX = Duration.ofMinutes(2);
 
@@ -16,7 +18,8 @@ final class ResponseStream extends OutputStream {
     private final long deadlineNanos = System.nanoTime() + WRITE_MAX.toNanos();
     private Buffer pending = Buffer.buffer();
 
-    ResponseStream(HttpServerResponse response) {
+    /** The client must read all of it within two minutes. */
+    public ResponseStream(HttpServerResponse response) {
         this.response = response;
     }
 
@@ -35,6 +38,16 @@ final class ResponseStream extends OutputStream {
         }
     }
 
+    /** Sends this value as the whole body. */
+    public void sendJson(JsonMapper json, Object value) throws IOException {
+        try {
+            json.writeValue(this, value);
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        }
+        end();
+    }
+
     private void sendChunk() throws IOException {
         if (!response.headWritten()) {
             response.setChunked(true);
@@ -47,7 +60,10 @@ final class ResponseStream extends OutputStream {
     }
 
     /** Sends the rest. Closing does not, so a body whose writer has failed never looks complete. */
-    void end() {
+    public void end() throws IOException {
+        if (response.writeQueueFull()) {
+            sendChunk(); // The end would admit the next request of a client that does not read.
+        }
         var _ = response.end(pending);
     }
 }
