@@ -51,6 +51,16 @@ class LostRequestTest {
         fixture.change("TRUNCATE t");
     }
 
+    @Test
+    void errorArrivesAlthoughPostgresSkipsTheQueryBehindIt() throws IOException {
+        WireClient client = fixture.open();
+
+        client.send(FrontendMessage.run("SELECT 1 / 0", List.of()).appendBuffer(FrontendMessage.query("SELECT 2")));
+
+        assertThat(client.answerUpTo("E")).contains("E[22012");
+        assertThat(client.exchange(SYNC)).isEqualTo("Z[I]");
+    }
+
     /** The block has read a generated id, so it cannot continue. */
     private static WireClient inLostBlock() throws IOException {
         WireClient client = fixture.open();

@@ -339,7 +339,7 @@ public final class Execution {
     }
 
     private Exchange begin(Plan.Run plan, Target target) {
-        output.begin(plan.holdsAnswer() && request.isComplete());
+        output.begin(plan.holdsAnswer() && request.isAlwaysAnswered());
         Exchange begun = announce(target);
         phase = new Running(begun, Future.succeededFuture());
         return begun;

@@ -186,7 +186,11 @@ public final class Planner {
         Footprint reached = situation.code(Site.STANDBY).behind(request.executed());
         Pin pin = reached.pin();
         boolean isUnread = knowledge == Code.OUTDATED || (pin != null && pin.reason() == Pin.Reason.UNREAD_CODE);
-        return !reached.hasAny(REACHED_FOR_PRIMARY)
+        // The standby's refusal may come after the client has seen rows. Without a leader the query may turn out to
+        // only read.
+        boolean writes = reached.has(Trait.STORED_WRITE) && cluster.hasLeader() && !session.has(Mode.READ_ONLY);
+        return !writes
+                && !reached.hasAny(REACHED_FOR_PRIMARY)
                 && (session.has(Mode.PINNING)
                         ? pin == null
                         : !isUnread
@@ -198,7 +202,7 @@ public final class Planner {
     private boolean suits(Site own) {
         // A primary without a majority still answers the local reads that no standby could take.
         boolean isCutOffPrimary = own == Site.LEADER && !cluster.hasLeader();
-        if ((session.holder() == Site.LEADER && !isCutOffPrimary) || !request.isComplete()) {
+        if ((session.holder() == Site.LEADER && !isCutOffPrimary) || !request.isAlwaysAnswered()) {
             return false;
         }
         if (mentioned.seeNoData() && !mentioned.has(Trait.CHAIN)) {

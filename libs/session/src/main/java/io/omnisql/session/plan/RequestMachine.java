@@ -375,8 +375,9 @@ public final class RequestMachine {
                     ? new Step.AskLog(plan.settings().timeout())
                     : abandon(Errors.UNKNOWN_OUTCOME);
         }
-        if (isInDoubt && effects.endsTransaction()) {
-            doubt = effects.mayWrite() || doubt == Doubt.CALL ? Doubt.CALL : Doubt.QUERY;
+        boolean mayWrite = effects.mayWrite() || (!effects.endsInBlock() && request.bindsCall());
+        if (isInDoubt && (mayWrite || effects.endsTransaction())) {
+            doubt = mayWrite || doubt == Doubt.CALL ? Doubt.CALL : Doubt.QUERY;
         }
         if (canRepeat(attempt.shown()) && !isStalled) {
             return new Step.Discard(repeat());

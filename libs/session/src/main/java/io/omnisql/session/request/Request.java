@@ -59,6 +59,19 @@ public record Request(List<Message> messages, boolean isComplete, List<Statement
         return isComplete && (hasOnly("Q") || hasOnly("PBDECHS"));
     }
 
+    /** Whether it ends with ReadyForQuery also after an error. PostgreSQL then skips a Query or FunctionCall that follows the failed message. */
+    public boolean isAlwaysAnswered() {
+        return isComplete && (last().type() == 'S' || hasOnly("QFCHdcf"));
+    }
+
+    /** Whether it binds a statement that calls a function. PostgreSQL runs an IMMUTABLE one then, which may write through another. */
+    public boolean bindsCall() {
+        return messages.stream()
+                .filter(message -> message.type() == 'B')
+                .flatMap(message -> message.statements().stream())
+                .anyMatch(statement -> !statement.routines().isEmpty());
+    }
+
     /** Whether it only prepares or describes statements, and the client waits for the answers without a Sync. */
     public boolean isFlushedPreparation() {
         return last().type() == 'H' && hasOnly("PDCH");

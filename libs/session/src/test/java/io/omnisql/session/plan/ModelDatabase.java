@@ -32,11 +32,13 @@ final class ModelDatabase {
         KEYED_INSERT("/* omnisql: idempotency_key=k */ INSERT INTO t VALUES (1)"),
         WRITING_QUERY("SELECT add_job()"),
         /** It is tried at the standby first. */
-        LOCAL_WRITING_QUERY("/* omnisql: read_level=local */ SELECT add_job()"),
+        LOCAL_WRITING_QUERY("/* omnisql: read_level=local */ SELECT unknown()"),
         /** The node has not read its function. */
         HIDDEN_WRITE("SELECT unknown()"),
         /** A query and a Flush come first, and it follows as a later part. */
         PIPELINE("INSERT INTO t VALUES (1)"),
+        /** It is only bound, and PostgreSQL takes its function for IMMUTABLE. */
+        WRITE_AT_BIND("SELECT unknown()"),
         CALL("CALL work()"),
         SET("SET app.tenant = 1"),
         BEGIN("BEGIN"),

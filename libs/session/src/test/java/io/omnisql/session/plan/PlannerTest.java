@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.StoredCode;
 import io.omnisql.session.plan.ClusterView.Role;
 import io.omnisql.session.plan.SessionView.Mode;
+import io.omnisql.session.request.Request;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -76,6 +79,8 @@ class PlannerTest {
             leader                      | SELECT reads()                                  | LEADER ANY PLAIN
             leader                      | SELECT add_job(), dynamic()                     | LEADER ANY PLAIN
             leader                      | DECLARE c CURSOR FOR SELECT add_job()           | LEADER ANY PLAIN
+            local checked               | SELECT add_job()                                | LEADER ANY WATCHED
+            local checked no-leader     | SELECT add_job()                                | STANDBY OWN_NODE PLAIN
             local primary               | SELECT add_job()                                | LEADER ANY WATCHED
             local                       | SELECT dynamic()                                | STANDBY OWN_NODE PLAIN
             local checked               | SELECT dynamic()                                | LEADER ANY PLAIN
@@ -114,14 +119,27 @@ class PlannerTest {
                         run -> assertThat(run.guards().needsBarrier()).isEqualTo(needsBarrier));
     }
 
+    @Test
+    void queryAfterMessagesWithoutASyncRunsAtTheLeader() {
+        Request mixed = Examples.part("SELECT f()", FrontendMessage.query("SELECT 2"));
+
+        assertThat(plan("local", mixed))
+                .isInstanceOfSatisfying(
+                        Plan.Run.class, run -> assertThat(run.site()).isEqualTo(Site.LEADER));
+    }
+
     private static Plan plan(String situation, String sql) {
+        return plan(situation, Examples.request(sql));
+    }
+
+    private static Plan plan(String situation, Request request) {
         List<String> facts = List.of(situation.split(" ", -1));
         Site block = facts.contains("block-at-leader")
                 ? Site.LEADER
                 : facts.contains("block-at-standby") ? Site.STANDBY : null;
         Findings.Code code = facts.contains("checked") ? Findings.Code.CURRENT : Findings.Code.UNCHECKED;
         return Planner.plan(
-                Examples.request(sql),
+                request,
                 block == null ? TransactionState.NONE : new TransactionState('T', block),
                 new Findings(Set.of(), false, code, code),
                 new Described(facts));

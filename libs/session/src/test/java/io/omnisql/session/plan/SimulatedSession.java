@@ -32,12 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedSession implements RequestMachine.Facts {
     static final BlockLimits LIMITS = new BlockLimits(Duration.ofSeconds(10), Duration.ofSeconds(12));
     private static final int STEPS_MAX = 500;
-    private static final Map<Command, Request> REQUESTS = Arrays.stream(Command.values())
-            .collect(Collectors.toMap(
-                    type -> type,
-                    type -> type == Command.PIPELINE
-                            ? Examples.part("TABLE t", FrontendMessage.FLUSH)
-                            : Examples.request(new Action(type, 0).sql())));
+    private static final Map<Command, Request> REQUESTS =
+            Arrays.stream(Command.values()).collect(Collectors.toMap(type -> type, SimulatedSession::firstPart));
     private static final Request LATER_PART =
             Examples.part(new Action(Command.PIPELINE, 0).sql(), FrontendMessage.SYNC);
 
@@ -67,6 +63,18 @@ final class SimulatedSession implements RequestMachine.Facts {
         this.random = random;
         this.faultPercent = faultPercent;
         this.seenSteps = seenSteps;
+    }
+
+    private static Request firstPart(Command command) {
+        String sql = new Action(command, 0).sql();
+        return switch (command) {
+            case PIPELINE -> Examples.part("TABLE t", FrontendMessage.FLUSH);
+            case WRITE_AT_BIND ->
+                Examples.request(FrontendMessage.parse("", sql, List.of())
+                        .appendBuffer(FrontendMessage.bind("", List.of(), List.of(), List.of()))
+                        .appendBuffer(FrontendMessage.SYNC));
+            default -> Examples.request(sql);
+        };
     }
 
     @Override
