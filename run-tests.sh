@@ -44,7 +44,7 @@ WHAT
   compose      checks of compose.yaml; needs Docker and the images (images/build.sh)
   vm           three machines without Kubernetes, simulated on this one; needs root, systemd-nspawn and debootstrap
   e2e          tests on a Kubernetes cluster: the one of KUBECONFIG, otherwise K3s in a container. Builds the images first.
-               docs/testing.md describes its environment variables
+               docs/design/testing.md describes its environment variables
 
 OPTIONS
   -Dtest=NAME      run one test class; for classes whose name ends with IT use -Dit.test=NAME

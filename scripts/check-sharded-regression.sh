@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs PostgreSQL's regression scripts for queries, writes, triggers and PL/pgSQL through a router, with their tables sharded over two groups, and
 # compares each statement with a plain server. Prints the counts, and writes the verdicts to results/sharded-regression. Fails if an answer differs,
-# unless it is 0A000 or scripts/sharded_regression/excused.txt lists it. docs/router.md describes the method.
+# unless it is 0A000 or scripts/sharded_regression/excused.txt lists it. docs/design/router.md describes the method.
 # Usage: scripts/check-sharded-regression.sh FOLDER [NAME...]
 #   FOLDER  the sources of PostgreSQL 17 (Debian: apt-get source postgresql-17)
 #   NAME    a script of src/test/regress/sql; default: those of scripts/sharded_regression/__main__.py

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the files and images of a release. It publishes nothing: see docs/releasing.md.
+# Builds the files and images of a release. It publishes nothing: see docs/design/releasing.md.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)

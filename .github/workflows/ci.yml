@@ -1,4 +1,4 @@
-# Runs each stage of .ci/run on a machine of its own. See docs/releasing.md#workflows.
+# Runs each stage of .ci/run on a machine of its own. See docs/design/releasing.md#workflows.
 name: CI
 
 on:

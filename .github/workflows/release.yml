@@ -1,4 +1,4 @@
-# Tests, builds and publishes the version of a tag. See docs/releasing.md#workflows.
+# Tests, builds and publishes the version of a tag. See docs/design/releasing.md#workflows.
 name: Release
 
 on:

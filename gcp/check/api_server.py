@@ -22,7 +22,7 @@ def api_server() -> Iterator[dict[str, str]]:
     installed = os.environ.get("KUBE_API_TEST_DIR")
     programs = max(Path(installed).glob("k8s/*"), default=None) if installed else None
     if programs is None:
-        print("SKIPPED: gcp/deploy.sh with an API server: KUBE_API_TEST_DIR is not set (see docs/testing.md)", file=sys.stderr)
+        print("SKIPPED: gcp/deploy.sh with an API server: KUBE_API_TEST_DIR is not set (see docs/design/testing.md)", file=sys.stderr)
         raise unittest.SkipTest("no API server")
 
     with contextlib.ExitStack() as stack:

@@ -1,5 +1,5 @@
 # Three nodes with a schema and its owner, connection pooling on port 6432, and a metric from an SQL query.
-# The metric needs its table, a grant and monitoring.podMonitor.enabled: see docs/kubernetes-monitoring.md#your-own-metrics.
+# The metric needs its table, a grant and monitoring.podMonitor.enabled: see docs/kubernetes-operations.md#your-own-metrics.
 apiVersion: omnisql.io/v1alpha1
 kind: OmniSqlCluster
 metadata:

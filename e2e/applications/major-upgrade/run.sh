@@ -49,7 +49,7 @@ SQL
 # manual N: runs the commands of this step.
 manual() {
   awk -v heading="### $1. " '/^#+ / { wanted = index($0, heading) == 1 } /^```/ { inside = $0 == "```shell"; next } wanted && inside' \
-    "$root/docs/backup-and-upgrade.md" >step.sh
+    "$root/docs/upgrade.md" >step.sh
   [ -s step.sh ] || fail "The manual has no commands for step $1"
   bash -euo pipefail step.sh >step.log 2>&1 || fail "Step $1 failed: $(tail -n 20 step.log)"
 }

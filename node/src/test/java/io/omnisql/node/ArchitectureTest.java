@@ -11,7 +11,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
 
-/** Checks the dependencies between packages that docs/architecture.md allows. */
+/** Checks the dependencies between packages that docs/design/architecture.md allows. */
 @AnalyzeClasses(packages = "io.omnisql.node", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String ROOT = "io.omnisql.node";

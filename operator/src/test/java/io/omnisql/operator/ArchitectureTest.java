@@ -16,7 +16,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.omnisql.certificates.Lifetime;
 import java.util.stream.Collectors;
 
-/** Checks the dependencies between packages that docs/operator.md allows. */
+/** Checks the dependencies between packages that docs/design/operator.md allows. */
 @AnalyzeClasses(packages = "io.omnisql.operator", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String ROOT = "io.omnisql.operator.";

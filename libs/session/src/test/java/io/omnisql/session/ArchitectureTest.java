@@ -9,7 +9,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.omnisql.postgres.sql.Statement;
 
-/** Checks the dependencies between packages that docs/sessions.md allows. */
+/** Checks the dependencies between packages that docs/design/sessions.md allows. */
 @AnalyzeClasses(packages = "io.omnisql.session", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String ROOT = "io.omnisql.session";

@@ -98,7 +98,7 @@ class DatabasesIT {
                     .contains("other objects depend on it");
             assertThat(post("databases", extensions("extended", "{'name':'unknown'}")))
                     .startsWith("409")
-                    .contains("is not available", "docs/extensions.md");
+                    .contains("is not available", "docs/databases.md#extensions");
         }
     }
 
@@ -107,10 +107,10 @@ class DatabasesIT {
         try (Connection client = CLUSTER.follower().connect(TestCluster.ROLE, "omnisql", Map.of())) {
             assertThatThrownBy(() -> execute(client, "CREATE EXTENSION missing"))
                     .hasFieldOrPropertyWithValue("SQLState", "0A000")
-                    .hasMessageContainingAll("\"missing\" is not available", "is running. See docs/extensions.md");
+                    .hasMessageContainingAll("\"missing\" is not available", "is running. See docs/databases.md#extensions");
             assertThatThrownBy(() -> execute(client, "CREATE EXTENSION pageinspect"))
                     .hasFieldOrPropertyWithValue("SQLState", "42501")
-                    .hasMessageContaining("create this extension. See docs/extensions.md");
+                    .hasMessageContaining("create this extension. See docs/databases.md#extensions");
             assertThatThrownBy(
                             () -> execute(client, "DO $$BEGIN RAISE feature_not_supported USING HINT = 'own'; END$$"))
                     .hasMessageContaining("own")

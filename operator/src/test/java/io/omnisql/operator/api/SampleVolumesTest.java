@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The volumes of a local Kubernetes do not enforce their size, so no other test would notice a sample that is too small. */
 class SampleVolumesTest {
-    /** 2 GiB for the log and the WAL, and two copies of a database of 1.5 GiB: see docs/kubernetes-scale.md#size-the-volumes. */
+    /** 2 GiB for the log and the WAL, and two copies of a database of 1.5 GiB: see docs/kubernetes-operations.md#size-the-volumes. */
     private static final Quantity SIZE_MIN = new Quantity("5Gi");
 
     static List<String> samples() throws IOException {

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the visible state of each replica after every step. docs/testing.md explains the numbers in
+ * Checks the visible state of each replica after every step. docs/design/testing.md explains the numbers in
  * its messages.
  */
 final class SafetyChecker {

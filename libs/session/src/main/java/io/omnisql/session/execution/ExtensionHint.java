@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** Adds the manual's page to PostgreSQL's hint if an extension is missing or needs a superuser, because the remedies differ here. */
 final class ExtensionHint {
-    private static final String ADVICE = " See docs/extensions.md in the manual of OmniSQL.";
+    private static final String ADVICE = " See docs/databases.md#extensions in the manual of OmniSQL.";
 
     /** By the routine of PostgreSQL that raises the error. No client can choose that field. */
     private static final Map<String, String> SQL_STATES = Map.of(

@@ -23,7 +23,7 @@ BEGIN
      WHERE name = extension;
     IF control.trusted IS NULL THEN
         RAISE feature_not_supported USING MESSAGE = format('extension "%s" is not available', extension),
-            DETAIL = 'Its files must be installed on every node. See docs/extensions.md in the manual of OmniSQL.';
+            DETAIL = 'Its files must be installed on every node. See docs/databases.md#extensions in the manual of OmniSQL.';
     END IF;
     target := coalesce(nullif(current_setting('wanted.schema'), ''),
                        (SELECT nspname::text FROM pg_namespace WHERE oid = installed.extnamespace), control.schema, 'public');
