@@ -80,7 +80,13 @@ class CaughtErrorsTest {
                         .formatted(name, statement, condition));
     }
 
-    /** Pinning would send some of the code to the primary for another reason. */
+    /** With pinning, or in a session that may write, some of the code would run on the primary for another reason. */
+    private static WireClient openReadOnly() throws IOException {
+        WireClient client = open();
+        client.run("SET default_transaction_read_only = on");
+        return client;
+    }
+
     private static WireClient open() throws IOException {
         return cluster.open(2, "omnisql.read_level=local", "omnisql.pinning=off");
     }
@@ -108,17 +114,25 @@ class CaughtErrorsTest {
                 "logs_quietly()"
             })
     void codeThatMayCatchTheRefusalRunsOnThePrimary(String source) throws IOException {
-        try (WireClient client = open()) {
+        try (WireClient client = openReadOnly()) {
             assertThat(runsOnPrimary(client, source)).isTrue();
             assertThat(runsOnPrimary(client, "abs(1)")).isFalse();
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"reads()", "upserts()", "add()", "logs()", "shows_state()"})
+    @ValueSource(strings = {"reads()", "upserts()", "logs()", "shows_state()"})
     void otherCodeTriesTheStandby(String source) throws IOException {
-        try (WireClient client = open()) {
+        try (WireClient client = openReadOnly()) {
             assertThat(runsOnPrimary(client, source)).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"reads(), false", "add(), true", "upserts(), true", "logs(), true"})
+    void codeThatMayWriteDoesNotWaitForTheRefusal(String source, boolean onPrimary) throws IOException {
+        try (WireClient client = open()) {
+            assertThat(runsOnPrimary(client, source)).isEqualTo(onPrimary);
         }
     }
 
