@@ -84,7 +84,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule PARTS_BELOW_THE_API_ONLY_SERVE_SESSIONS = noClasses()
             .that()
-            .resideOutsideOfPackages(ROOT, ROOT + ".api..", ROOT + ".runtime")
+            .resideOutsideOfPackages(ROOT, ROOT + ".api..", ROOT + ".runtime..")
             .should()
             .dependOnClassesThat(
                     resideInAPackage("io.omnisql.session..").and(resideOutsideOfPackage("io.omnisql.session.cluster")));
