@@ -21,7 +21,11 @@ public final class FaultProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final IntSupplier targetPort;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    /** Virtual threads would wait behind a test's busy clients, and the nodes would take that for a partition. */
+    private final ExecutorService threads =
+            Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory());
+
     private final AtomicInteger answersToLose = new AtomicInteger();
     private volatile String textToLose = "";
     private volatile boolean cut;
