@@ -1,6 +1,7 @@
 package io.omnisql.node.api.http;
 
 import io.omnisql.base.concurrent.Blocking;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
@@ -52,11 +53,15 @@ public final class ResponseStream extends OutputStream {
         if (!response.headWritten()) {
             response.setChunked(true);
         }
+        await(response.write(pending));
+        pending = Buffer.buffer();
+    }
+
+    private void await(Future<Void> write) throws IOException {
         Blocking.await(
-                response.write(pending).toCompletionStage(),
+                write.toCompletionStage(),
                 Duration.ofNanos(deadlineNanos - System.nanoTime()),
                 "The client does not read the response");
-        pending = Buffer.buffer();
     }
 
     /** Sends the rest. Closing does not, so a body whose writer has failed never looks complete. */
@@ -64,6 +69,6 @@ public final class ResponseStream extends OutputStream {
         if (response.writeQueueFull()) {
             sendChunk(); // The end would admit the next request of a client that does not read.
         }
-        var _ = response.end(pending);
+        await(response.end(pending)); // Until the headers are sent, Quarkus could still change them.
     }
 }

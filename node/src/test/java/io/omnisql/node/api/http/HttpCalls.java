@@ -1,5 +1,6 @@
 package io.omnisql.node.api.http;
 
+import io.omnisql.base.concurrent.Blocking;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -48,7 +49,9 @@ final class HttpCalls implements AutoCloseable {
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        return client.send(request.timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofString());
+        // The timeout of a request would not cover its response's body.
+        return Blocking.await(
+                client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()), TIMEOUT, "No whole response");
     }
 
     static String basic(String role, String password) {
@@ -57,6 +60,6 @@ final class HttpCalls implements AutoCloseable {
 
     @Override
     public void close() {
-        client.close();
+        client.shutdownNow();
     }
 }
