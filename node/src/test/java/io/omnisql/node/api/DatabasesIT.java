@@ -107,7 +107,8 @@ class DatabasesIT {
         try (Connection client = CLUSTER.follower().connect(TestCluster.ROLE, "omnisql", Map.of())) {
             assertThatThrownBy(() -> execute(client, "CREATE EXTENSION missing"))
                     .hasFieldOrPropertyWithValue("SQLState", "0A000")
-                    .hasMessageContainingAll("\"missing\" is not available", "is running. See docs/databases.md#extensions");
+                    .hasMessageContainingAll(
+                            "\"missing\" is not available", "is running. See docs/databases.md#extensions");
             assertThatThrownBy(() -> execute(client, "CREATE EXTENSION pageinspect"))
                     .hasFieldOrPropertyWithValue("SQLState", "42501")
                     .hasMessageContaining("create this extension. See docs/databases.md#extensions");

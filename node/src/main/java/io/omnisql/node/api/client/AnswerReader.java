@@ -19,8 +19,7 @@ final class AnswerReader {
     private static final int CHUNK_BYTES = 64 << 10;
 
     private final CompletableFuture<TransactionEnd> answer = new CompletableFuture<>();
-    private final ResultSpace memory;
-    private final Runnable cancel;
+    private final MessageCosts costs;
     private final Predicate<Frames> filter;
     private final List<Result> results = new ArrayList<>();
     private @Nullable List<Column> columns;
@@ -32,18 +31,14 @@ final class AnswerReader {
 
     /** {@code cancel} is called once when the results no longer fit. */
     AnswerReader(ResultSpace memory, Runnable cancel) {
-        this(memory, cancel, frame -> true);
+        this.costs = new MessageCosts(memory);
+        this.filter = frame -> admits(frame, memory, cancel);
     }
 
     /** Keeps what the limit admits, and lets the request run to its end. */
     AnswerReader(RowLimit limit) {
-        this(bytes -> true, () -> {}, limit::admits);
-    }
-
-    private AnswerReader(ResultSpace memory, Runnable cancel, Predicate<Frames> filter) {
-        this.memory = memory;
-        this.cancel = cancel;
-        this.filter = filter;
+        this.costs = limit.costs();
+        this.filter = limit::admits;
     }
 
     /** Never completes exceptionally. */
@@ -51,22 +46,27 @@ final class AnswerReader {
         return answer;
     }
 
+    /** Reserves the memory for a large message that is no row, before it is collected. */
+    boolean expectLarge(int bytes) {
+        return costs.reserveText(bytes);
+    }
+
     /** Takes the next message, or a piece of a row. */
     void take(Frames frame) {
-        if ("DTN".indexOf(frame.type()) >= 0 && !(filter.test(frame) && reserve(frame))) {
+        if ("DTN".indexOf(frame.type()) >= 0 && !filter.test(frame)) {
             return;
         }
         switch (frame.type()) {
             case 'D' -> {
                 frame.passTo(rows);
                 if (rows.size() >= CHUNK_BYTES) {
-                    chunks.add(rows.take());
+                    endChunk();
                 }
             }
             case 'T' -> columns = BackendMessage.columns(frame.bytes());
             case 'N' -> notices.add(ErrorFields.of(frame.bytes()));
             case 'C', 's' -> { // A portal that is suspended at its limit of rows has no command tag.
-                chunks.add(rows.take());
+                endChunk();
                 String command = frame.type() == 'C' ? Messages.text(frame.bytes(), Frames.HEADER_BYTES) : "";
                 results.add(new Result(command, columns, decoded(chunks), notices));
                 columns = null;
@@ -79,30 +79,34 @@ final class AnswerReader {
         }
     }
 
+    /** The copy has no spare capacity, and keeps no other messages alive. */
+    private void endChunk() {
+        chunks.add(rows.take().copy());
+    }
+
     /** Decodes a chunk of DataRow messages only when it is needed, because decoded rows can take twenty times the memory. */
-    private static Iterable<List<@Nullable String>> decoded(List<Buffer> chunks) {
+    private static Iterable<List<byte @Nullable []>> decoded(List<Buffer> chunks) {
         return () -> {
             var frames = new Frames();
             return chunks.stream()
-                    .<List<@Nullable String>>mapMulti((chunk, rows) -> {
+                    .<List<byte @Nullable []>>mapMulti((chunk, rows) -> {
                         frames.add(chunk);
                         while (frames.next(Integer.MAX_VALUE)) {
-                            rows.accept(BackendMessage.texts(frames.bytes()));
+                            rows.accept(BackendMessage.values(frames.bytes()));
                         }
                     })
                     .iterator();
         };
     }
 
-    private boolean fits(Frames frame) {
-        boolean beginsRow = frame.type() == 'D' && frame.isFirst();
-        return memory.reserve(frame.size())
-                && (!beginsRow || memory.reserveForDecoding(frame.bytes().getInt(1)));
-    }
-
-    private boolean reserve(Frames frame) {
-        if (!isTooLarge && !fits(frame)) {
+    /** Results that do not fit are dropped at once. Otherwise requests that grow side by side would all fail. */
+    private boolean admits(Frames frame, ResultSpace memory, Runnable cancel) {
+        if (!isTooLarge && frame.isFirst() && !costs.reserve(frame)) {
             isTooLarge = true;
+            results.clear();
+            chunks.clear();
+            notices.clear();
+            memory.release();
             cancel.run();
         }
         return !isTooLarge;

@@ -215,15 +215,16 @@ public final class LocalClient implements AutoCloseable {
         private volatile @Nullable AnswerReader reader;
         private volatile boolean isClosed;
         private volatile boolean isInBlock;
+        private boolean isNextReserved;
 
         @Override
         public void received(Buffer bytes) {
             if (!isClosed) {
                 frames.add(bytes);
             }
-            // A row is not collected here, because its memory must be reserved first.
-            while (!isClosed && frames.next(frames.nextSize() > 0 && frames.nextType() == 'D' ? 0 : BYTES_MAX)) {
+            while (!isClosed && frames.next(wholeBytesMax())) {
                 AnswerReader current = reader;
+                isNextReserved = false;
                 if (frames.type() == 'Z') {
                     isInBlock = frames.firstByte() != 'I';
                 }
@@ -233,6 +234,19 @@ public final class LocalClient implements AutoCloseable {
                     current.take(frames);
                 }
             }
+        }
+
+        /** Rows pass in pieces. Any other large message is collected only when its memory is reserved. */
+        private int wholeBytesMax() {
+            int size = frames.nextSize();
+            if (size == 0 || frames.nextType() == 'D') {
+                return 0;
+            }
+            AnswerReader current = reader;
+            if (size > Frames.WHOLE_BYTES_MAX && !isNextReserved && current != null) {
+                isNextReserved = size <= BYTES_MAX && current.expectLarge(size);
+            }
+            return isNextReserved ? size : Frames.WHOLE_BYTES_MAX;
         }
 
         @Override

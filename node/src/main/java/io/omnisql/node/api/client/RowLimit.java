@@ -2,16 +2,12 @@ package io.omnisql.node.api.client;
 
 import io.omnisql.postgres.protocol.Frames;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the first rows of one statement's result: as many as are wanted and fit into the memory. */
 public final class RowLimit {
-    /** Notices are kept decoded, which takes this many times the size of their messages. */
-    private static final int NOTICE_FACTOR = 10;
-
     private final int rowsMax;
-    private final IntPredicate memory;
+    private final MessageCosts costs;
     private int rows;
     private volatile @Nullable Cut cut;
 
@@ -21,10 +17,10 @@ public final class RowLimit {
         BYTES
     }
 
-    /** {@code memory} reserves bytes or returns false; it is called on an event loop. */
-    public RowLimit(int rowsMax, IntPredicate memory) {
+    /** A limit that has seen no row yet. */
+    public RowLimit(int rowsMax, ResultSpace memory) {
         this.rowsMax = rowsMax;
-        this.memory = memory;
+        this.costs = new MessageCosts(memory);
     }
 
     /** Empty if the result is complete. */
@@ -36,13 +32,16 @@ public final class RowLimit {
         return rowsMax;
     }
 
+    MessageCosts costs() {
+        return costs;
+    }
+
     /** Whether to keep this row description, notice, or piece of a row. A row is kept or dropped as a whole. */
     boolean admits(Frames frame) {
         if (cut == null && frame.isFirst()) {
-            int bytes = frame.bytes().getInt(1) + 1;
             if (frame.type() == 'D' && ++rows > rowsMax) {
                 cut = Cut.ROWS;
-            } else if (!memory.test(frame.type() == 'N' ? NOTICE_FACTOR * bytes : bytes)) {
+            } else if (!costs.reserve(frame)) {
                 cut = Cut.BYTES;
             }
         }

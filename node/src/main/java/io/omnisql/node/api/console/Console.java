@@ -203,7 +203,7 @@ final class Console {
             try (RunningScripts.Entry running = session.scripts().add(request.id());
                     LocalClient client = clients.open(login, request.database(), level, OPENING_MAX)) {
                 BooleanSupplier isCancelled = () -> running.isCancelled() || session.hasEnded() || call.isAbandoned();
-                answer = script.run(client, request.rowLimit(), memory::reserve, isCancelled);
+                answer = script.run(client, request.rowLimit(), memory, isCancelled);
             }
             call.send(answer);
         }

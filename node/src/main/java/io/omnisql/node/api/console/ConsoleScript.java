@@ -2,6 +2,7 @@ package io.omnisql.node.api.console;
 
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.Result;
+import io.omnisql.node.api.client.ResultSpace;
 import io.omnisql.node.api.client.RowLimit;
 import io.omnisql.node.api.client.TransactionEnd;
 import io.omnisql.node.api.console.ScriptAnswer.Column;
@@ -9,6 +10,7 @@ import io.omnisql.node.api.console.ScriptAnswer.Notice;
 import io.omnisql.node.api.console.ScriptAnswer.StatementError;
 import io.omnisql.node.api.console.ScriptAnswer.StatementResult;
 import io.omnisql.node.api.http.BuiltInType;
+import io.omnisql.node.api.http.Rows;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.protocol.ErrorFields;
 import io.omnisql.postgres.protocol.SqlState;
@@ -18,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The statements of a text. They run as in psql with ON_ERROR_STOP: one by one, each with its own commit unless a block is open. */
@@ -78,9 +79,9 @@ final class ConsoleScript {
     /**
      * Runs the statements until one fails, for at most ten minutes. The caller closes the client, which rolls an open block back.
      *
-     * @param memory reserves bytes for the results; those that do not fit are cut
+     * @param memory for the results; those that do not fit are cut
      */
-    ScriptAnswer run(LocalClient client, int rowsMax, IntPredicate memory, BooleanSupplier isCancelled) {
+    ScriptAnswer run(LocalClient client, int rowsMax, ResultSpace memory, BooleanSupplier isCancelled) {
         long start = System.nanoTime();
         BooleanSupplier isUnwanted = () -> isCancelled.getAsBoolean() || System.nanoTime() - start > RUN_MAX.toNanos();
         List<StatementResult> results = new ArrayList<>();
@@ -119,7 +120,7 @@ final class ConsoleScript {
                         : columns.stream()
                                 .map(column -> new Column(column.name(), BuiltInType.name(column.type())))
                                 .toList(),
-                result.rows(),
+                Rows.asTexts(result),
                 limit.cut().map(NodeReport::text).orElse(null),
                 result.notices().stream()
                         .map(notice -> new Notice(notice.severity(), notice.message()))

@@ -1,5 +1,6 @@
 package io.omnisql.node.api.console;
 
+import io.omnisql.node.api.http.Rows;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ record ScriptAnswer(List<StatementResult> results, @Nullable StatementError erro
             @Nullable Long node,
             double millis,
             @Nullable List<Column> columns,
-            Iterable<List<@Nullable String>> rows,
+            Rows rows,
             @Nullable String cut,
             List<Notice> notices) {}
 

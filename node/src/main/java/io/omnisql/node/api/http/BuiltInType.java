@@ -10,6 +10,7 @@ public final class BuiltInType {
     static final int INT8 = 20;
     static final int INT2 = 21;
     static final int INT4 = 23;
+    static final int TEXT = 25;
     static final int OID = 26;
     static final int JSON = 114;
     static final int FLOAT4 = 700;

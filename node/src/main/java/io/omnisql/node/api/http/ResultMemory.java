@@ -9,9 +9,6 @@ import io.omnisql.session.memory.MemoryBudget;
 public final class ResultMemory {
     private static final int STEP_BYTES = 16 << 10;
 
-    /** A row becomes one message, and then texts, whose characters can take two bytes. */
-    private static final int DECODING_COPIES = 4;
-
     private final MemoryBudget budget;
     private final int resultBytesMax;
 
@@ -53,10 +50,12 @@ public final class ResultMemory {
         }
 
         @Override
-        public synchronized boolean reserveForDecoding(int rowBytes) {
-            isAboveLimit = rowBytes > claimBytesMax;
-            decodingBytes = Math.max(decodingBytes, (long) DECODING_COPIES * rowBytes);
-            return !isAboveLimit && growTo(bytes + decodingBytes);
+        public synchronized boolean reserveForDecoding(long more) {
+            if (!growTo(bytes + decodingBytes + more)) {
+                return false;
+            }
+            decodingBytes += more;
+            return true;
         }
 
         private boolean growTo(long size) {
@@ -76,6 +75,13 @@ public final class ResultMemory {
             return SqlError.of(
                     isCommitted ? SqlState.PROGRAM_LIMIT_EXCEEDED : SqlState.OUT_OF_MEMORY,
                     "the node's memory for clients has no room for the results");
+        }
+
+        @Override
+        public synchronized void release() {
+            bytes = 0;
+            decodingBytes = 0;
+            account.release();
         }
 
         @Override

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.omnisql.node.api.client.Result;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.annotation.JsonSerialize;
 
 /** The result of one statement. */
 record ResultTable(
@@ -27,7 +26,7 @@ record ResultTable(
                         column.name(), BuiltInType.name(column.type()), Integer.toUnsignedLong(column.type())))
                 .toList();
         List<Integer> types = described.stream().map(column -> column.type()).toList();
-        return new ResultTable(result.command(), columns, new Rows(types, result.rows()), notices);
+        return new ResultTable(result.command(), columns, new Rows(types, result.values()), notices);
     }
 
     /** A column. */
@@ -38,8 +37,4 @@ record ResultTable(
 
     /** A notice or a warning. */
     record Notice(String severity, String sqlstate, String message) {}
-
-    /** The rows of a result as PostgreSQL wrote them, and the object id of each column's type. */
-    @JsonSerialize(using = RowsSerializer.class)
-    record Rows(List<Integer> types, Iterable<List<@Nullable String>> values) {}
 }

@@ -1,5 +1,6 @@
 package io.omnisql.node.api.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.api.client.Result;
@@ -19,16 +20,19 @@ class ResultJsonTest {
         return new Column(name, 0, 0, type, -1, -1, 0);
     }
 
-    private static List<@Nullable String> row(@Nullable String... values) {
-        return Arrays.asList(values);
+    private static List<byte @Nullable []> row(@Nullable String... values) {
+        return Arrays.stream(values)
+                .map(value -> value == null ? null : value.getBytes(UTF_8))
+                .toList();
     }
 
-    private static String json(List<Column> columns, List<List<@Nullable String>> rows) throws JacksonException {
+    private static String json(List<Column> columns, List<List<byte @Nullable []>> rows) throws JacksonException {
         return json(new Result("SELECT " + rows.size(), columns, rows, List.of()));
     }
 
     private static String json(Result result) throws JacksonException {
-        return new JsonMapper().writeValueAsString(new SqlResponse(Outcome.DONE, List.of(ResultTable.of(result)), 5L));
+        var response = new SqlResponse(Outcome.DONE, List.of(ResultTable.of(result)), 5L);
+        return new String(new JsonMapper().writeValueAsBytes(response), UTF_8);
     }
 
     @Test
@@ -47,6 +51,14 @@ class ResultJsonTest {
                 .contains("\"columns\":[{\"name\":\"id\",\"type\":\"int4\",\"type_oid\":23},"
                         + "{\"name\":\"name\",\"type\":\"text\",\"type_oid\":25}]")
                 .contains("\"rows\":[[1,\"a\\\"b\"],[2,null]]");
+    }
+
+    @Test
+    void separatesJsonValuesFromTheirNeighbours() {
+        var described = List.of(column("a", 3802), column("b", 114), column("c", 25));
+
+        assertThat(json(described, List.of(row("{\"é\": 1}", "[]", "😀\n"), row("1", "2", ""))))
+                .contains("\"rows\":[[{\"é\": 1},[],\"😀\\n\"],[1,2,\"\"]]");
     }
 
     @Test

@@ -326,9 +326,15 @@ class SqlOverHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"repeat('x', 1000) FROM generate_series(1, 10000)", "repeat('x', 15000000) || chr(8364)"})
-    void largeResultsAtOnceAreAnsweredOrRefused(String query) {
-        String json = inDatabase("{\"sql\": \"SELECT " + query + "\"}");
+    @ValueSource(
+            strings = {
+                "SELECT repeat('x', 1000) FROM generate_series(1, 10000)",
+                "SELECT repeat('x', 15000000) || chr(8364)",
+                "SELECT to_jsonb(repeat('x', 15000000) || chr(8364))",
+                "DO $$BEGIN RAISE NOTICE '%', repeat('x', 4000000) || chr(8364); END$$"
+            })
+    void largeResultsAtOnceAreAnsweredOrRefused(String sql) {
+        String json = inDatabase("{\"sql\": \"" + sql + "\"}");
         List<Future<Integer>> statuses = new ArrayList<>();
 
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -337,7 +343,14 @@ class SqlOverHttpIT {
             }
         }
 
-        assertThat(statuses).map(Future::resultNow).contains(200).isSubsetOf(200, 413, 503);
+        assertThat(statuses).map(Future::resultNow).contains(200).isSubsetOf(200, 413, 503, 504);
+    }
+
+    @Test
+    void eachOfManySmallResponsesIsWhole() throws IOException, InterruptedException {
+        for (int i = 0; i < 500; i++) {
+            assertThat(rows("{\"sql\": \"SELECT " + i + "\"}")).isEqualTo("[[" + i + "]]");
+        }
     }
 
     @Test
