@@ -7,6 +7,7 @@ import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
+import java.net.BindException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class PeerPort {
     /** Maximum number of connections that are not verified yet. */
     static final int UNVERIFIED_MAX = 256;
+
+    private static final int BIND_ATTEMPTS = 40;
+    private static final int BIND_PAUSE_MILLIS = 50;
 
     private final Vertx vertx;
 
@@ -73,7 +77,15 @@ final class PeerPort {
     }
 
     Future<NetServer> listen() {
-        return server.listen();
+        return listen(BIND_ATTEMPTS);
+    }
+
+    /** Java releases a closed port only at its selector's next turn, so the port of discovery may still be bound. */
+    private Future<NetServer> listen(int attempts) {
+        return server.listen()
+                .recover(failure -> failure instanceof BindException && attempts > 1
+                        ? vertx.timer(BIND_PAUSE_MILLIS).compose(_ -> listen(attempts - 1))
+                        : Future.failedFuture(failure));
     }
 
     Future<Void> close() {

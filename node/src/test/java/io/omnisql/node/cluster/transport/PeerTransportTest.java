@@ -203,7 +203,7 @@ class PeerTransportTest {
         PeerTransport three = start(3, nodes.directory(2, 1), third);
         TestNodes.awaitConnected(three, 1);
         TestNodes.awaitConnected(one, 3);
-        long before = first.reconnections(THREE);
+        RecordingInbox.await(() -> first.reconnections(THREE) == 2); // One connection in each direction.
 
         three.send(ONE, accepted(1));
         one.send(THREE, accepted(2));
@@ -213,7 +213,7 @@ class PeerTransportTest {
         one.send(THREE, accepted(3));
 
         RecordingInbox.await(() -> third.received().size() == 2);
-        assertThat(first.reconnections(THREE)).isEqualTo(before);
+        assertThat(first.reconnections(THREE)).isEqualTo(2);
     }
 
     @Test
@@ -256,6 +256,25 @@ class PeerTransportTest {
                         .containsExactly(9);
             }
             assertThat(one.connectedPeers()).isEmpty();
+        }
+    }
+
+    @Test
+    void portThatIsReleasedLateIsOpened() throws IOException {
+        try (var former = new ServerSocket(nodes.port(1), 1, InetAddress.getLoopbackAddress())) {
+            var _ = nodes.vertx
+                    .timer(500)
+                    .compose(_ -> nodes.vertx.executeBlocking(() -> {
+                        former.close();
+                        return true;
+                    }));
+
+            nodes.start(1, first);
+        }
+
+        try (var discovery = new DiscoveryService(nodes.vertx, nodes.settings(3))) {
+            assertThat(discovery.ask("127.0.0.1:" + nodes.port(1), new byte[] {1}, Duration.ofSeconds(20)))
+                    .containsExactly(1);
         }
     }
 
