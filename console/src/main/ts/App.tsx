@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { logOut, onSessionEnd } from "./api/client";
+import { logOut, onOtherLogin, onSessionEnd } from "./api/client";
 import type { Session } from "./api/types";
 import { Login } from "./Login";
 import { Shell } from "./Shell";
@@ -10,6 +10,7 @@ type State = { readonly session: Session } | { readonly session: null; readonly 
 export function App({ resumed }: { resumed: Session | null }) {
   const [state, setState] = useState<State>({ session: resumed });
   useEffect(() => onSessionEnd(() => setState((old) => (old.session ? { session: null, expiredRole: old.session.role } : old))), []);
+  useEffect(() => onOtherLogin((session) => setState(session ? { session } : { session: null })), []);
   if (!state.session) return <Login expiredRole={state.expiredRole} onLogin={(session) => setState({ session })} />;
-  return <Shell session={state.session} onLogout={() => void logOut().then(() => setState({ session: null }))} />;
+  return <Shell key={state.session.role} session={state.session} onLogout={() => void logOut().then(() => setState({ session: null }))} />;
 }

@@ -14,6 +14,7 @@ import { Outage } from "./Outage";
 import { ShardsPage } from "./shards/ShardsPage";
 import { useShards } from "./shards/useShards";
 import { SqlPage } from "./sql/SqlPage";
+import { recall, remember } from "./storage";
 import { Icon } from "./ui/Icon";
 import { Badge, Empty, Notice } from "./ui/layout";
 import { toggleTheme } from "./ui/theme";
@@ -44,6 +45,16 @@ function usePage(): Page {
   return page;
 }
 
+/** The database of the editor. It is stored like the script, which must not come back in another one. */
+function useDatabase({ role, defaultDatabase }: Session): [string, (database: string) => void] {
+  const [database, setDatabase] = useState(() => recall("sessionStorage", `database.${role}`) ?? defaultDatabase);
+  const choose = (chosen: string) => {
+    remember("sessionStorage", `database.${role}`, chosen);
+    setDatabase(chosen);
+  };
+  return [database, choose];
+}
+
 /** The navigation, the state of the cluster, and the page that the address names. */
 export function Shell({ session, onLogout }: { session: Session; onLogout: () => void }) {
   const wanted = usePage();
@@ -56,7 +67,7 @@ export function Shell({ session, onLogout }: { session: Session; onLogout: () =>
   const { value: cluster, failure } = usePoll(loadCluster, pause);
   useEffect(() => setPace(cluster && !failure ? paceOf(cluster) : QUICK), [cluster, failure]);
   const [token, setToken] = useState<string>();
-  const [database, setDatabase] = useState(session.defaultDatabase);
+  const [database, setDatabase] = useDatabase(session);
   const health = failure ? ({ tone: "bad", text: "No connection" } as const) : cluster && healthOf(cluster);
   useEffect(() => {
     document.title = `${TITLES[page]} · ${session.clusterId} · OmniSQL`;

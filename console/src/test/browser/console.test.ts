@@ -84,7 +84,7 @@ describe("the console", () => {
     origin = await cluster.command("http", "2");
     browser = await chromium.launch({ executablePath: process.env["CHROMIUM"] ?? "", args: ["--disable-gpu", "--disable-quic"] });
     cleanUps.unshift(() => browser.close());
-    page = await browser.newPage({ viewport: { width: 1280, height: 860 } });
+    page = await (await browser.newContext({ viewport: { width: 1280, height: 860 } })).newPage();
     page.setDefaultTimeout(Number(process.env["WAIT_SECONDS"] ?? 90) * 1000);
     page.on("pageerror", (error) => faults.push(`exception: ${error.message}`));
     page.on("console", (message) => /Content.Security|Trusted/.test(message.text()) && faults.push(message.text()));
@@ -154,6 +154,67 @@ describe("the console", () => {
     await page.getByRole("grid").press("Control+End");
     await cell("100000").waitFor();
     assert.ok((await page.getByRole("row").count()) < 100);
+  });
+
+  it("runs a query to its end although its result is cut", async () => {
+    await run(`CREATE TABLE done (n int); CREATE FUNCTION migrate(int) RETURNS int LANGUAGE sql AS 'INSERT INTO done VALUES ($1) RETURNING n';
+      SELECT migrate(n) FROM generate_series(1, 100500) AS n; SELECT count(*) FROM done`);
+    await cell("100500").waitFor();
+  });
+
+  it("marks each statement as committed, undone or not run", async () => {
+    await run("DROP TABLE done; CREATE TABLE done (n int UNIQUE INITIALLY DEFERRED); SELECT nope; SELECT 4; SELECT 5");
+    await results().getByText("Statements 1 to 2: committed. Statement 3: failed. Statements 4 to 5: not run.").waitFor();
+    await run("BEGIN; INSERT INTO done VALUES (1), (1) RETURNING n; COMMIT");
+    await results().getByText("Statements 1 to 2: undone. Statement 3: failed.").waitFor();
+    await results().getByText("undone", { exact: true }).waitFor();
+    await inspect("outcomes");
+  });
+
+  it("runs a script once at a double click", async () => {
+    await write("INSERT INTO done SELECT count(*) FROM done");
+    await button("Run").dblclick({ delay: 90 });
+    await results().getByRole("status").getByText("INSERT 0 1").waitFor();
+    await run("SELECT count(*) || ' row' FROM done");
+    await cell("1 row").waitFor();
+  });
+
+  it("takes Enter for a new line, also while it offers a completion", async () => {
+    await write(" ");
+    await editor().press("Backspace");
+    await page.keyboard.type("SELECT name");
+    await page.getByRole("listbox").waitFor();
+    await page.keyboard.type("\nFROM pet\nWHERE true", { delay: 100 });
+    assert.deepEqual(await editor().locator(".cm-line").allTextContents(), ["SELECT name", "FROM pet", "WHERE true"]);
+  });
+
+  it("keeps the database of the script after a reload and a new login", async () => {
+    await run("CREATE DATABASE staging");
+    await page.getByLabel("Database").selectOption("staging");
+    await write("SELECT current_database()");
+    await page.reload();
+    await button("Log out").click();
+    await logIn();
+    await button("Run").click();
+    await cell("staging").waitFor();
+    await page.getByLabel("Database").selectOption("omnisql");
+  });
+
+  it("shows the role with which another tab has logged in", async () => {
+    await run("CREATE ROLE guest LOGIN PASSWORD 'guest'");
+    const first = page;
+    page = await first.context().newPage();
+    await page.goto(origin);
+    await button("Log out").click();
+    await logIn("guest", "guest");
+    await page.getByText("guest at Node 2").waitFor();
+    await page.close();
+    page = first;
+    await page.getByText("guest at Node 2").waitFor();
+    await run("SELECT current_user");
+    await cell("guest").waitFor();
+    await button("Log out").click();
+    await logIn();
   });
 
   it("keeps names, values and errors as text, and exports no formula", async () => {
@@ -280,6 +341,15 @@ GROUP BY month ORDER BY month;`);
     await page.setViewportSize({ width: 1280, height: 860 });
   });
 
+  it("ends a session that goes on sending statements in its transaction", async () => {
+    const disconnect = cluster.connect(3, "BEGIN; SELECT 'busy' \\watch 0.1");
+    cleanUps.unshift(() => Promise.resolve(disconnect()));
+    await button("Busy").click();
+    await page.getByRole("row", { name: "SELECT 'busy'" }).getByRole("button", { name: "End session" }).click();
+    await confirm("End session");
+    await page.getByText("No session is busy.").waitFor();
+  });
+
   it("shows the lag of a replication slot, as the command line does", async () => {
     const slots = page.getByRole("group", { name: "Replication slots" });
     await cluster.administer(2, "roles", '{"name": "app", "replication": true}');
@@ -380,6 +450,16 @@ GROUP BY month ORDER BY month;`);
     await editor().getByText("survivor").waitFor();
     await run("SELECT nickname FROM pet WHERE id = 1");
     await cell("Ada").waitFor();
+  });
+
+  it("shows no leader without a majority, although the node remembers one", async () => {
+    await open("Cluster");
+    await page.getByText("Healthy").waitFor();
+    await Promise.all(["1", "3"].map((node) => cluster.command("kill", node)));
+    await page.getByRole("banner").getByText("No leader").waitFor({ timeout: 30_000 });
+    await nodeRow(2).getByText("No leader").waitFor();
+    await cluster.command("start");
+    await page.getByText("Healthy").waitFor();
   });
 
   it("drains its node, and ends the drain", async () => {

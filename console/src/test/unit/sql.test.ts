@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { toCsv, toJson } from "../../main/ts/sql/export.ts";
 import { mayBeStored } from "../../main/ts/sql/history.ts";
+import { describeOutcomes } from "../../main/ts/sql/outcomes.ts";
 import { splitScript } from "../../main/ts/sql/script.ts";
 
 it("exports no text as a formula, and keeps negative numbers", () => {
@@ -29,6 +30,13 @@ it("ends no statement in quotes, comments or the body of a function", () => {
   assert.deepEqual(
     splitScript(`${statements.join(";\n")}; -- ;`).map(({ text }) => text),
     statements,
+  );
+});
+
+it("joins the statements that have the same outcome", () => {
+  assert.equal(
+    describeOutcomes(["committed", "committed", "failed", "not_run", "not_run"]),
+    "Statements 1 to 2: committed. Statement 3: failed. Statements 4 to 5: not run.",
   );
 });
 

@@ -1,5 +1,5 @@
 import { useCallback, useState } from "preact/hooks";
-import { request } from "../api/client";
+import { ApiError, request } from "../api/client";
 import { useAction, usePoll } from "../api/hooks";
 import type { Activity, Cluster, Lock } from "../api/types";
 import { SLOW, type Pace } from "../cluster/pace";
@@ -60,7 +60,8 @@ export function ActivityPage({ database, pace, cluster }: { database: string; pa
     const body = { place, pid, started, terminate, database };
     const { signalled } = await request<{ signalled: boolean }>("activity/cancel", { body });
     refresh();
-    if (!signalled) return `The statement of session ${pid} was already over.`;
+    const listed = terminate ? "transaction" : "statement";
+    if (!signalled) throw new ApiError("too_late", `Nothing was done, because that ${listed} of session ${pid} is over.`);
     return terminate ? `Session ${pid} was ended.` : `The statement of session ${pid} was cancelled.`;
   };
   const ending = (process: Process): Proposal => ({

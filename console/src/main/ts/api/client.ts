@@ -30,12 +30,22 @@ export interface Options {
 
 const sessionEnds = new Set<() => void>();
 // The cookie alone is no session, because browsers send it to all ports of a host. The storage belongs to one port.
-let unstoredKey: string | null = null;
-const sessionKey = () => recall("localStorage", "key") ?? unstoredKey;
+const storedKey = () => recall("localStorage", "key");
+// The session whose role this page shows. Another tab may store a newer key.
+let sessionKey: string | null = null;
 
-function setSessionKey(key: string | null): void {
-  unstoredKey = key;
-  remember("localStorage", "key", key);
+function forgetSession(): void {
+  if (storedKey() === sessionKey) remember("localStorage", "key", null);
+  sessionKey = null;
+}
+
+/** Calls the listener with the new session when another tab logs in or out. Returns a function that removes it. */
+export function onOtherLogin(listener: (session: Session | null) => void): () => void {
+  const follow = () => {
+    if (storedKey() !== sessionKey) void resumeSession().then(listener);
+  };
+  addEventListener("storage", follow);
+  return () => removeEventListener("storage", follow);
 }
 
 /** Calls the listener when the node no longer knows the session. Returns a function that removes it. */
@@ -66,12 +76,12 @@ async function exchange(path: string, key: string | null, options: Options): Pro
 
 /** Sends a request to a route under `api/`. Fails with an ApiError. */
 export async function request<T>(path: string, options: Options = {}): Promise<T> {
-  const key = sessionKey();
+  const key = sessionKey;
   const { ok, json } = await exchange(path, key, options);
   if (ok) return json as T;
   const { error } = json as { error?: { code: string; message: string } };
-  if (error?.code === "no_session" && key === sessionKey()) {
-    setSessionKey(null);
+  if (error?.code === "no_session" && key === sessionKey) {
+    forgetSession();
     sessionEnds.forEach((listener) => listener());
   }
   throw new ApiError(error?.code ?? "unreachable", error?.message ?? "The node does not answer.");
@@ -79,20 +89,25 @@ export async function request<T>(path: string, options: Options = {}): Promise<T
 
 /** The session of an earlier login, or null if there is none or the node cannot confirm it. */
 export async function resumeSession(): Promise<Session | null> {
-  return sessionKey() === null ? null : request<Session>("session").catch(() => null);
+  const key = storedKey();
+  const answer = key === null ? undefined : await exchange("session", key, {}).catch(() => undefined);
+  if (key !== storedKey()) return resumeSession();
+  sessionKey = answer?.ok ? key : null;
+  return answer?.ok ? (answer.json as Session) : null;
 }
 
 /** Starts a session. */
 export async function logIn(role: string, password: string): Promise<Session> {
   const { key, ...session } = await request<Session & { key: string }>("login", { body: { role, password }, timeoutMillis: 30_000 });
-  setSessionKey(key);
+  sessionKey = key;
+  remember("localStorage", "key", key);
   return session;
 }
 
 /** Ends the session. Without its key it is useless, even if the node cannot be told. */
 export async function logOut(): Promise<void> {
   await request("logout", { body: {} }).catch(() => undefined);
-  setSessionKey(null);
+  forgetSession();
 }
 
 /** Calls a route of the admin API, which can take 20 s. */

@@ -47,6 +47,7 @@ export interface ClusterNode {
 
 export interface Report {
   readonly role: "leader" | "follower" | "learner" | "reader";
+  readonly leader: number | null;
   readonly address: string;
   readonly incarnation: string;
   readonly httpPort: number;
@@ -106,9 +107,13 @@ export interface SqlRequest {
   readonly rowsMax?: number;
 }
 
-/** The results of the statements that succeeded, and the error of the first that failed. */
+/** What has become of a statement when its script is over. */
+export type Outcome = "committed" | "prepared" | "undone" | "failed" | "unknown" | "not_run";
+
+/** The results of the statements that succeeded, the outcomes of all, and the error of the first that failed. */
 export interface SqlAnswer {
   readonly results: readonly SqlResult[];
+  readonly outcomes: readonly Outcome[];
   readonly error: SqlProblem | null;
   readonly rolledBack: boolean;
   readonly millis: number;

@@ -37,10 +37,11 @@ export function roleOf(node: ClusterNode, cluster: Cluster): Verdict {
 }
 
 /** Whether a node serves its clients, or why not. */
-export function conditionOf({ reachable, report }: ClusterNode): Verdict {
+export function conditionOf({ member, reachable, report }: ClusterNode): Verdict {
   if (!reachable) return { text: "No answer", tone: "bad" };
   if (!report) return { text: "No report", tone: "neutral" };
   if (report.problem !== null) return { text: "Problem", tone: "bad" };
+  if (member && report.leader === null) return { text: "No leader", tone: "bad" };
   if (report.draining) return { text: "Draining", tone: "warning" };
   const transitions = { starting: "Starting", promoting: "Promoting", rejoining: "Rejoining", primary: undefined, standby: undefined };
   const transition = transitions[report.postgres] ?? (report.caughtUp ? undefined : "Catching up");

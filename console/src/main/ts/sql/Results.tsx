@@ -3,10 +3,11 @@ import type { SqlAnswer, SqlProblem, SqlResult } from "../api/types";
 import { nameOf } from "../cluster/nodes";
 import { countOf, formatDuration } from "../format";
 import { Icon } from "../ui/Icon";
-import { Empty, Notice } from "../ui/layout";
+import { Badge, Empty, Notice } from "../ui/layout";
 import type { Editor } from "./editor";
 import { toCsv, toJson, type Table } from "./export";
 import { Grid } from "./Grid";
+import { describeOutcomes, OUTCOMES } from "./outcomes";
 import { planIn } from "./plan";
 import { PlanTree } from "./PlanTree";
 import type { Job, Run } from "./run";
@@ -78,17 +79,19 @@ function Body({ table, result }: { table: Table | null; result: SqlResult }) {
 }
 
 function Answer({ job, answer, editor }: { job: Job; answer: SqlAnswer; editor: Editor }) {
-  const { results, error } = answer;
+  const { results, outcomes, error } = answer;
   const lastWithRows = results.findLastIndex((result) => result.columns !== null);
   const [index, setIndex] = useState(lastWithRows < 0 ? results.length - 1 : lastWithRows);
   const result = results[index];
+  const outcome = outcomes[index];
   const table = useMemo(() => (result?.columns ? { columns: result.columns, rows: result.rows } : null), [result]);
   return (
     <>
       {error && <Problem problem={error} offset={Math.max(0, error.offset + job.shift)} editor={editor} />}
-      {answer.rolledBack && (
+      {(answer.rolledBack || (outcomes.length > 1 && outcomes.some((each) => each !== "committed"))) && (
         <Notice tone="warning">
-          The open transaction was rolled back. Each run is a session of its own, so send BEGIN and COMMIT together.
+          {describeOutcomes(outcomes)}{" "}
+          {answer.rolledBack && !error && "Each run is a session of its own, so send BEGIN and COMMIT together."}
         </Notice>
       )}
       {!result && !error && <Empty>There was no statement to run.</Empty>}
@@ -99,11 +102,12 @@ function Answer({ job, answer, editor }: { job: Job; answer: SqlAnswer; editor: 
               <select aria-label="Statement" value={index} onChange={(event) => setIndex(Number(event.currentTarget.value))}>
                 {results.map(({ command }, i) => (
                   <option key={i} value={i}>
-                    {i + 1} of {results.length}: {command || "SELECT"}
+                    {i + 1} of {outcomes.length}: {command}
                   </option>
                 ))}
               </select>
             )}
+            {outcome && outcome !== "committed" && <Badge tone="warning">{OUTCOMES[outcome]}</Badge>}
             <span class="summary" role="status">
               <strong>{table && result.command !== "EXPLAIN" ? countOf(result.rows.length, "row") : result.command}</strong>
               <span class="muted">

@@ -5,10 +5,11 @@ import {
   autocompletion,
   closeBrackets,
   closeBracketsKeymap,
+  completionKeymap,
   type Completion,
   type CompletionSource,
 } from "@codemirror/autocomplete";
-import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
+import { defaultKeymap, history, historyKeymap, insertNewlineKeepIndent } from "@codemirror/commands";
 import { keywordCompletionSource, PostgreSQL, schemaCompletionSource } from "@codemirror/lang-sql";
 import { bracketMatching, HighlightStyle, syntaxHighlighting } from "@codemirror/language";
 import { EditorView, keymap, lineNumbers, placeholder } from "@codemirror/view";
@@ -103,13 +104,16 @@ export class Editor {
       extensions: [
         keymap.of([
           { key: "Mod-Enter", run },
+          // Enter never accepts a completion, so what is typed comes out as typed.
+          { key: "Enter", run: insertNewlineKeepIndent },
           { key: "Tab", run: acceptCompletion },
+          ...completionKeymap,
           ...closeBracketsKeymap,
           ...defaultKeymap,
           ...historyKeymap,
         ]),
         PostgreSQL.language,
-        autocompletion({ override: [...names, keywordCompletionSource(PostgreSQL, true)], icons: false }),
+        autocompletion({ override: [...names, keywordCompletionSource(PostgreSQL, true)], icons: false, defaultKeymap: false }),
         syntaxHighlighting(highlighting),
         typingOverSelection,
         [history(), lineNumbers(), bracketMatching(), closeBrackets(), EditorView.lineWrapping, theme],

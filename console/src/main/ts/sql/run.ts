@@ -7,6 +7,8 @@ import type { SqlAnswer, SqlRequest } from "../api/types";
 // A little more than the node allows a script.
 const TIMEOUT_MILLIS = 11 * 60_000;
 const CANCEL_MILLIS = 5000;
+// Longer than a double click, and than the delay after which a held key repeats.
+const REPEAT_MILLIS = 750;
 
 /** A script to run. An offset into its `sql` plus `shift` is the offset in the editor. */
 export interface Job {
@@ -21,7 +23,7 @@ export type Run =
   | { readonly state: "answered"; readonly id: string; readonly job: Job; readonly answer: SqlAnswer }
   | { readonly state: "failed"; readonly failure: ApiError };
 
-/** `start` resolves to the end of the run, or to undefined if another script is still running. */
+/** `start` resolves to the end of the run, or to undefined if a script is still running or the same one was just asked for. */
 export interface Runner {
   readonly run: Run;
   readonly start: (job: Job) => Promise<Run | undefined>;
@@ -32,10 +34,14 @@ export interface Runner {
 export function useRunner(): Runner {
   const [run, setRun] = useState<Run>({ state: "none" });
   const running = useRef<{ id: string; connection: AbortController }>();
+  const asked = useRef({ request: "", at: 0 });
   useEffect(() => () => running.current?.connection.abort(), []);
 
   const start = async (job: Job) => {
-    if (running.current) return undefined;
+    const before = asked.current;
+    asked.current = { request: JSON.stringify(job.request), at: performance.now() };
+    const isRepeat = asked.current.request === before.request && asked.current.at - before.at < REPEAT_MILLIS;
+    if (running.current || isRepeat) return undefined;
     const id = crypto.getRandomValues(new Uint32Array(2)).join("-");
     const connection = new AbortController();
     running.current = { id, connection };

@@ -65,9 +65,9 @@ final class AnswerReader {
             }
             case 'T' -> columns = BackendMessage.columns(frame.bytes());
             case 'N' -> notices.add(ErrorFields.of(frame.bytes()));
-            case 'C', 's' -> { // A portal that is suspended at its limit of rows has no command tag.
+            case 'C' -> {
                 endChunk();
-                String command = frame.type() == 'C' ? Messages.text(frame.bytes(), Frames.HEADER_BYTES) : "";
+                String command = Messages.text(frame.bytes(), Frames.HEADER_BYTES);
                 results.add(new Result(command, columns, decoded(chunks), notices));
                 columns = null;
                 chunks = new ArrayList<>();

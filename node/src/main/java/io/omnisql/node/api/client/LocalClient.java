@@ -92,18 +92,12 @@ public final class LocalClient implements AutoCloseable {
     }
 
     /**
-     * Executes one statement and keeps the rows that fit the limit. PostgreSQL stops a query after them, and completes a write.
+     * Executes one statement and keeps the rows that fit the limit. It runs to its end, because any row may have an effect.
      *
      * @param isUnwanted asked regularly; once it is true, the statement is cancelled
      */
     public TransactionEnd execute(String sql, RowLimit limit, BooleanSupplier isUnwanted) {
-        // One more row shows whether the result is cut.
-        Buffer messages = FrontendMessage.parse("", Messages.raw(sql), List.of())
-                .appendBuffer(FrontendMessage.bind("", List.of(), List.of(), List.of()))
-                .appendBuffer(FrontendMessage.describe('P', ""))
-                .appendBuffer(Messages.message(
-                        'E', Buffer.buffer().appendByte((byte) 0).appendInt(limit.rowsMax() + 1)))
-                .appendBuffer(FrontendMessage.SYNC);
+        Buffer messages = FrontendMessage.run(sql, List.of()).appendBuffer(FrontendMessage.SYNC);
         Future<TransactionEnd> answer = send(messages, new AnswerReader(limit));
         awaitUnless(answer, isUnwanted);
         // PostgreSQL ignores a cancel that arrives before the statement, so it is repeated.

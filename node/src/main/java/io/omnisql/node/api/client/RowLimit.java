@@ -28,10 +28,6 @@ public final class RowLimit {
         return Optional.ofNullable(cut);
     }
 
-    int rowsMax() {
-        return rowsMax;
-    }
-
     MessageCosts costs() {
         return costs;
     }

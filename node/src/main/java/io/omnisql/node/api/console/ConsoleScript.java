@@ -9,6 +9,7 @@ import io.omnisql.node.api.console.ScriptAnswer.Column;
 import io.omnisql.node.api.console.ScriptAnswer.Notice;
 import io.omnisql.node.api.console.ScriptAnswer.StatementError;
 import io.omnisql.node.api.console.ScriptAnswer.StatementResult;
+import io.omnisql.node.api.console.ScriptOutcomes.Outcome;
 import io.omnisql.node.api.http.BuiltInType;
 import io.omnisql.node.api.http.Rows;
 import io.omnisql.omnipaxos.NodeId;
@@ -31,7 +32,7 @@ final class ConsoleScript {
     private final List<Part> parts;
 
     /** A statement with the comments before it, which may set its read level. Offsets are in the script, in UTF-16 units. */
-    private record Part(String sql, int offset, int statementOffset) {
+    private record Part(String sql, List<String> head, int offset, int statementOffset) {
         /** PostgreSQL counts code points from 1. */
         int offsetOf(@Nullable String position) {
             if (position == null) {
@@ -64,7 +65,8 @@ final class ConsoleScript {
             int offset = end + decode(text, endBytes, span.commentsStart()).length();
             int commentsLength =
                     decode(text, span.commentsStart(), span.start()).length();
-            var part = new Part(decode(text, span.commentsStart(), span.end()), offset, offset + commentsLength);
+            var part = new Part(
+                    decode(text, span.commentsStart(), span.end()), span.head(), offset, offset + commentsLength);
             parts.add(part);
             endBytes = span.end();
             end = offset + part.sql.length();
@@ -85,7 +87,10 @@ final class ConsoleScript {
         long start = System.nanoTime();
         BooleanSupplier isUnwanted = () -> isCancelled.getAsBoolean() || System.nanoTime() - start > RUN_MAX.toNanos();
         List<StatementResult> results = new ArrayList<>();
-        for (Part part : parts) {
+        var outcomes = new ScriptOutcomes(parts.size());
+        StatementError error = null;
+        for (int index = 0; index < parts.size() && error == null; index++) {
+            Part part = parts.get(index);
             var limit = new RowLimit(rowsMax, memory);
             long sent = System.nanoTime();
             TransactionEnd answer = isUnwanted.getAsBoolean()
@@ -93,20 +98,29 @@ final class ConsoleScript {
                             ErrorFields.error(SqlState.QUERY_CANCELED, "the script was cancelled"), 0)
                     : client.execute(part.sql, limit, isUnwanted);
             switch (answer) {
-                case TransactionEnd.Committed(List<Result> done) ->
-                    done.forEach(result -> results.add(describe(result, client.answeredBy(), sent, limit)));
-                case TransactionEnd.Failed(ErrorFields error, int _) -> {
-                    return new ScriptAnswer(
-                            results, describe(error, part, results.size()), client.isInBlock(), millisSince(start));
+                case TransactionEnd.Committed(List<Result> done) -> {
+                    results.add(describe(done.getFirst(), client.answeredBy(), sent, limit));
+                    outcomes.succeeded(index, part.head, done.getFirst().command(), client.isInBlock());
+                }
+                case TransactionEnd.Failed(ErrorFields fields, int _) -> {
+                    error = describe(fields, part, index);
+                    outcomes.failed(index);
                 }
                 case TransactionEnd.Unknown(String reason) -> {
-                    return new ScriptAnswer(results, unknown(reason, part, results.size()), false, millisSince(start));
+                    error = unknown(reason, part, index);
+                    outcomes.lost(index);
                 }
                 case TransactionEnd.TooLarge _ ->
                     throw new IllegalStateException("A limit of rows cuts a large result");
             }
         }
-        return new ScriptAnswer(results, null, client.isInBlock(), millisSince(start));
+        List<Outcome> all = outcomes.all();
+        return new ScriptAnswer(
+                results,
+                all.stream().map(NodeReport::text).toList(),
+                error,
+                client.isInBlock() && !all.contains(Outcome.UNKNOWN),
+                millisSince(start));
     }
 
     private static StatementResult describe(Result result, @Nullable NodeId node, long sentNanos, RowLimit limit) {

@@ -41,10 +41,13 @@ record OwnNode(
         return transport.connectedPeers().stream().map(NodeId::value).toList();
     }
 
+    /** A member without a quorum may still remember a leader, which does not count. */
     @Nullable
     Long leader() {
-        NodeId leader = status().leader();
-        return leader == null ? null : leader.value();
+        Status status = status();
+        NodeId leader = status.leader();
+        boolean lacksQuorum = status.role() != Status.Role.LEARNER && !status.happy();
+        return leader == null || lacksQuorum ? null : leader.value();
     }
 
     EventLog.Observation observe() {

@@ -8,14 +8,19 @@ import org.jspecify.annotations.Nullable;
  * What a script has done, as JSON for the page.
  *
  * @param results of the statements that succeeded
+ * @param outcomes of all statements: the names of {@link ScriptOutcomes.Outcome} in lower case
  * @param error of the statement that ended the script
  * @param rolledBack whether the script left a transaction block open or failed
  */
-record ScriptAnswer(List<StatementResult> results, @Nullable StatementError error, boolean rolledBack, double millis) {
+record ScriptAnswer(
+        List<StatementResult> results,
+        List<String> outcomes,
+        @Nullable StatementError error,
+        boolean rolledBack,
+        double millis) {
     /**
      * The result of one statement, with values as PostgreSQL's text.
      *
-     * @param command empty if PostgreSQL stopped at the limit of rows
      * @param node whose PostgreSQL answered
      * @param cut the limit that ended the result: "rows" or "bytes"
      */

@@ -67,12 +67,13 @@ final class ServerActivity {
             WHERE pg_is_in_recovery() = $2::bool
             """.formatted(SessionList.VISIBLE_ROLES);
 
-    /** The start of the statement keeps a late signal from hitting a later statement, or a process of another server. */
+    /** The start of the listed statement keeps a late signal from hitting a later one. A session ends while that statement's transaction lasts. */
     private static final String SIGNAL = """
             SELECT coalesce(bool_or(CASE WHEN $1::bool THEN pg_terminate_backend(pid) ELSE pg_cancel_backend(pid) END), false)
             FROM pg_stat_activity
-            WHERE pid = $2::int AND extract(epoch FROM query_start)::text IS NOT DISTINCT FROM $3::text
-              AND pg_is_in_recovery() = $4::bool
+            WHERE pid = $2::int AND pg_is_in_recovery() = $4::bool
+              AND (extract(epoch FROM query_start)::text IS NOT DISTINCT FROM $3::text
+                   OR ($1::bool AND extract(epoch FROM xact_start) <= $3::text::numeric))
             """;
 
     private final RoleClients clients;
@@ -195,7 +196,7 @@ final class ServerActivity {
         }
     }
 
-    /** Sends the signal if PostgreSQL allows it. Returns false if the statement is over. */
+    /** Sends the signal if PostgreSQL allows it. Returns false if it comes too late. */
     boolean signal(Login login, Signal signal) throws CallRefusal {
         List<@Nullable String> parameters = Arrays.asList(
                 String.valueOf(Boolean.TRUE.equals(signal.terminate)),

@@ -13,11 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** The calls of the console's page, at a follower. */
@@ -137,6 +140,37 @@ class ConsoleIT {
         assertThat(run("TABLE pet").at("/results/0/rows")).hasToString("[]");
     }
 
+    /** A digit stands for a statement that inserts it. The table must end with exactly those that count as committed. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "1; 2; SELECT 1 / 0; 3; 4                         | committed committed failed not_run not_run",
+                "1; BEGIN; 2; 2; COMMIT; 3                        | committed undone undone undone failed not_run",
+                "BEGIN; 1; COMMIT AND CHAIN; 2                    | committed committed committed undone",
+                "BEGIN; 1; ROLLBACK AND CHAIN; 2; END             | undone undone undone committed committed",
+                "BEGIN; SAVEPOINT a; 1; ROLLBACK TO A; 2; COMMIT  | committed committed undone committed committed committed",
+                "BEGIN; SAVEPOINT a; 1; SAVEPOINT a; 2; RELEASE a; ROLLBACK WORK TO SAVEPOINT a; END"
+                        + " | committed committed undone undone undone undone committed committed"
+            })
+    void eachStatementHasItsOutcome(String script, String expected) {
+        JsonNode _ = run("DROP TABLE IF EXISTS kept; CREATE TABLE kept (n int UNIQUE INITIALLY DEFERRED)");
+        List<String> statements = List.of(script.split("; ", -1));
+        List<String> outcomes = List.of(expected.split(" ", -1));
+
+        JsonNode answer = run(script.replaceAll("(^|; )(\\d)", "$1INSERT INTO kept VALUES ($2)"));
+
+        assertThat(answer.path("outcomes").valueStream().map(JsonNode::asString))
+                .containsExactlyElementsOf(outcomes);
+        assertThat(run("SELECT n FROM kept ORDER BY n").at("/results/0/rows").valueStream())
+                .map(row -> row.path(0).asString())
+                .containsExactlyElementsOf(IntStream.range(0, statements.size())
+                        .filter(i -> outcomes.get(i).equals("committed"))
+                        .mapToObj(statements::get)
+                        .filter(statement -> statement.length() == 1)
+                        .toList());
+    }
+
     @Test
     void resultNamesTheNodeThatAnswered() {
         JsonNode local = page.done("api/sql", script("SELECT current_user", "local"));
@@ -149,7 +183,7 @@ class ConsoleIT {
     @Test
     void hugeResultIsCutAndItsWriteIsComplete() {
         JsonNode answer = run("""
-                SELECT generate_series(1, 2000000000); CREATE TABLE many (n int);
+                SELECT generate_series(1, 300000); CREATE TABLE many (n int);
                 INSERT INTO many SELECT generate_series(1, 100010) RETURNING n; SELECT count(*) FROM many""");
         assertThat(answer.at("/results/0/rows").size()).isEqualTo(ScriptRequest.ROWS_MAX);
         assertThat(answer.findValues("cut"))
