@@ -261,16 +261,15 @@ class PeerTransportTest {
 
     @Test
     void portThatIsReleasedLateIsOpened() throws IOException {
-        try (var former = new ServerSocket(nodes.port(1), 1, InetAddress.getLoopbackAddress())) {
-            var _ = nodes.vertx
-                    .timer(500)
-                    .compose(_ -> nodes.vertx.executeBlocking(() -> {
-                        former.close();
-                        return true;
-                    }));
+        var former = new ServerSocket(nodes.port(1), 1, InetAddress.getLoopbackAddress());
+        var _ = nodes.vertx
+                .timer(500)
+                .compose(_ -> nodes.vertx.executeBlocking(() -> {
+                    former.close();
+                    return true;
+                }));
 
-            nodes.start(1, first);
-        }
+        nodes.start(1, first);
 
         try (var discovery = new DiscoveryService(nodes.vertx, nodes.settings(3))) {
             assertThat(discovery.ask("127.0.0.1:" + nodes.port(1), new byte[] {1}, Duration.ofSeconds(20)))
