@@ -113,6 +113,10 @@ public final class Lexer {
     }
 
     private Token scan(byte first) {
+        if (isAtBlockComment()) { // It has no end. As a token it reaches PostgreSQL, which reports it.
+            at = text.length;
+            return Token.SYMBOL;
+        }
         if ((first == 'e' || first == 'E') && peek(1) == '\'') {
             at++;
             return quoted(true);
@@ -193,9 +197,7 @@ public final class Lexer {
         while (true) {
             if (isSpace(peek(0)) || (peek(0) == '-' && peek(1) == '-')) {
                 skipSpaceOrLine();
-            } else if (peek(0) == '/' && peek(1) == '*') {
-                skipBlockComment();
-            } else {
+            } else if (!isAtBlockComment() || !skipBlockComment()) {
                 return;
             }
         }
@@ -208,10 +210,16 @@ public final class Lexer {
         }
     }
 
-    private void skipBlockComment() {
+    private boolean isAtBlockComment() {
+        return peek(0) == '/' && peek(1) == '*';
+    }
+
+    /** Returns false and stays if the comment has no end. */
+    private boolean skipBlockComment() {
+        int from = at;
         int depth = 0;
         do {
-            if (peek(0) == '/' && peek(1) == '*') {
+            if (isAtBlockComment()) {
                 depth++;
                 at++;
             } else if (peek(0) == '*' && peek(1) == '/') {
@@ -220,6 +228,10 @@ public final class Lexer {
             }
             at++;
         } while (depth > 0 && at < text.length);
+        if (depth > 0) {
+            at = from;
+        }
+        return depth == 0;
     }
 
     private byte peek(int ahead) {
