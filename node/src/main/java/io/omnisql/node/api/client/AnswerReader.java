@@ -122,6 +122,11 @@ final class AnswerReader {
         return error == null ? new TransactionEnd.Committed(results) : new TransactionEnd.Failed(error, results.size());
     }
 
+    /** A message that is no row does not fit, so the rest of the answer cannot be read. */
+    void overflowed() {
+        answer.complete(new TransactionEnd.Unknown("an error or a notice is too large for the node's free memory"));
+    }
+
     /** The session has ended. Without ReadyForQuery even an error proves nothing: it may have ended the session during the commit. */
     void closed() {
         answer.complete(new TransactionEnd.Unknown(error == null ? "the session has ended" : error.message()));

@@ -223,7 +223,10 @@ public final class LocalClient implements AutoCloseable {
                     isInBlock = frames.firstByte() != 'I';
                 }
                 if (!frames.isLast() && frames.type() != 'D') {
-                    closed(); // The message is too large. The owner closes the session when it has the answer.
+                    if (current != null) {
+                        current.overflowed();
+                    }
+                    closed(); // The owner closes the session when it has the answer.
                 } else if (current != null && !current.answer().isDone()) {
                     current.take(frames);
                 }

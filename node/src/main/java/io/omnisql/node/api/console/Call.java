@@ -119,6 +119,7 @@ final class Call {
     }
 
     private ResponseStream begin(String contentType) {
-        return new ResponseStream(request.response().putHeader(HttpHeaders.CONTENT_TYPE, contentType));
+        request.response().putHeader(HttpHeaders.CONTENT_TYPE, contentType);
+        return new ResponseStream(request);
     }
 }

@@ -3,14 +3,18 @@ package io.omnisql.node.api.console;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /** Follows the transactions of a script, to tell what has become of each statement. Statements count from 0. Not thread-safe. */
 final class ScriptOutcomes {
+    private static final Set<String> SAVEPOINT_TAGS = Set.of("SAVEPOINT", "RELEASE", "ROLLBACK");
+
     private final List<Outcome> outcomes;
     /** The statements of the open transaction that no rollback has undone. */
     private final List<Integer> open = new ArrayList<>();
 
     private final List<Savepoint> savepoints = new ArrayList<>();
+    private boolean hasEscapedName;
 
     /** What has become of a statement when its script is over. */
     enum Outcome {
@@ -33,6 +37,8 @@ final class ScriptOutcomes {
     void succeeded(int statement, List<String> head, String tag, boolean isInBlock) {
         outcomes.set(statement, Outcome.UNDONE); // The end of the script rolls an open block back.
         open.add(statement);
+        hasEscapedName |= SAVEPOINT_TAGS.contains(tag)
+                && (head.contains("uescape") || head.getLast().contains("\\"));
         switch (tag) {
             case "SAVEPOINT" -> savepoints.add(new Savepoint(head.getLast(), statement));
             case "RELEASE" -> forgetFrom(indexOf(head.getLast()));
@@ -68,9 +74,11 @@ final class ScriptOutcomes {
         return List.copyOf(outcomes);
     }
 
-    /** Negative if the script spells the name in another way, for example with Unicode escapes. */
+    /** Negative if that cannot be known, because a name may have Unicode escapes. */
     private int indexOf(String name) {
-        return savepoints.stream().map(Savepoint::name).toList().lastIndexOf(name);
+        return hasEscapedName
+                ? -1
+                : savepoints.stream().map(Savepoint::name).toList().lastIndexOf(name);
     }
 
     private void forgetFrom(int index) {

@@ -3,11 +3,14 @@ package io.omnisql.node.api.http;
 import io.omnisql.base.concurrent.Blocking;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import tools.jackson.core.exc.JacksonIOException;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The body of a response. Writing blocks while the client does not read, so that a large body takes no memory. Not thread-safe. */
@@ -15,13 +18,16 @@ public final class ResponseStream extends OutputStream {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final Duration WRITE_MAX = Duration.ofMinutes(2);
 
+    private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final long deadlineNanos = System.nanoTime() + WRITE_MAX.toNanos();
     private Buffer pending = Buffer.buffer();
+    private @Nullable IOException failure;
 
     /** The client must read all of it within two minutes. */
-    public ResponseStream(HttpServerResponse response) {
-        this.response = response;
+    public ResponseStream(HttpServerRequest request) {
+        this.request = request;
+        this.response = request.response();
     }
 
     @Override
@@ -43,8 +49,11 @@ public final class ResponseStream extends OutputStream {
     public void sendJson(JsonMapper json, Object value) throws IOException {
         try {
             json.writeValue(this, value);
-        } catch (JacksonIOException e) {
-            throw e.getCause();
+        } catch (JacksonException e) {
+            if (failure != null) {
+                throw failure;
+            }
+            throw e;
         }
         end();
     }
@@ -58,10 +67,15 @@ public final class ResponseStream extends OutputStream {
     }
 
     private void await(Future<Void> write) throws IOException {
-        Blocking.await(
-                write.toCompletionStage(),
-                Duration.ofNanos(deadlineNanos - System.nanoTime()),
-                "The client does not read the response");
+        try {
+            Blocking.await(
+                    write.toCompletionStage(),
+                    Duration.ofNanos(deadlineNanos - System.nanoTime()),
+                    "The client does not read the response");
+        } catch (IOException e) {
+            failure = e;
+            throw e;
+        }
     }
 
     /** Sends the rest. Closing does not, so a body whose writer has failed never looks complete. */
@@ -69,6 +83,10 @@ public final class ResponseStream extends OutputStream {
         if (response.writeQueueFull()) {
             sendChunk(); // The end would admit the next request of a client that does not read.
         }
+        boolean hasNoFraming = response.headWritten() && request.version() == HttpVersion.HTTP_1_0;
         await(response.end(pending)); // Until the headers are sent, Quarkus could still change them.
+        if (hasNoFraming) {
+            var _ = request.connection().close();
+        }
     }
 }

@@ -1,6 +1,10 @@
 package io.omnisql.node.api.http;
 
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -28,6 +32,11 @@ final class RowsSerializer extends ValueSerializer<Rows> {
     private static void value(int type, byte @Nullable [] text, JsonGenerator json) {
         if (text == null) {
             json.writeNull();
+            return;
+        }
+        if (!ByteBufUtil.isText(Unpooled.wrappedBuffer(text), StandardCharsets.UTF_8)) {
+            // A statement has changed client_encoding. The response must stay JSON, because it has the outcome.
+            json.writeString(new InputStreamReader(new ByteArrayInputStream(text), StandardCharsets.UTF_8), -1);
             return;
         }
         switch (type) {

@@ -75,7 +75,7 @@ public class SqlResource {
             setStatus(response, HttpStatus.of(failed.error().sqlstate()));
         }
         try {
-            new ResponseStream(response).sendJson(JsonMapper.shared(), body);
+            new ResponseStream(request).sendJson(JsonMapper.shared(), body);
         } catch (IOException unread) {
             var _ = request.connection().close();
         }

@@ -147,6 +147,7 @@ class ConsoleIT {
             value = {
                 "1; 2; SELECT 1 / 0; 3; 4                         | committed committed failed not_run not_run",
                 "1; BEGIN; 2; 2; COMMIT; 3                        | committed undone undone undone failed not_run",
+                "1; /* see docs/*.md */ SELECT                    | committed failed",
                 "BEGIN; 1; COMMIT AND CHAIN; 2                    | committed committed committed undone",
                 "BEGIN; 1; ROLLBACK AND CHAIN; 2; END             | undone undone undone committed committed",
                 "BEGIN; SAVEPOINT a; 1; ROLLBACK TO A; 2; COMMIT  | committed committed undone committed committed committed",
@@ -169,6 +170,14 @@ class ConsoleIT {
                         .mapToObj(statements::get)
                         .filter(statement -> statement.length() == 1)
                         .toList());
+    }
+
+    @Test
+    void outcomeIsUnknownIfASavepointHasAnEscapedName() {
+        assertThat(run("BEGIN; SAVEPOINT a; SELECT; SAVEPOINT U&\"\\0061\"; ROLLBACK TO a; END")
+                        .at("/outcomes/2")
+                        .asString())
+                .isEqualTo("unknown");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.omnisql.node.api.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,6 +8,8 @@ import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -344,6 +347,46 @@ class SqlOverHttpIT {
         }
 
         assertThat(statuses).map(Future::resultNow).contains(200).isSubsetOf(200, 413, 503, 504);
+    }
+
+    @Test
+    void commentWithoutAnEndFailsTheRequest() throws IOException, InterruptedException {
+        assertThat(failure("{\"sql\": \"INSERT INTO t VALUES (1); /* docs/*.md */ INSERT INTO t VALUES (2)\"}"))
+                .isEqualTo("400 not_done 42601 1");
+        assertThat(rows(COUNT)).isEqualTo("[[0]]");
+    }
+
+    @Test
+    void responseStaysJsonInAnotherClientEncoding() throws IOException, InterruptedException {
+        // The second byte of this character is a backslash.
+        assertThat(rows("{\"sql\": \"SELECT set_config('client_encoding', 'SJIS', true), to_json(chr(34920))\"}"))
+                .startsWith("[[\"SJIS\",");
+    }
+
+    @Test
+    void largeResponseEndsForAClientWithoutChunks() throws IOException {
+        String body = inDatabase("{\"sql\": \"SELECT repeat('x', 200000)\"}");
+        String request = String.join(
+                "\r\n",
+                "POST /v1/sql HTTP/1.0",
+                "Host: 127.0.0.1:" + node.httpPort(),
+                "Connection: keep-alive",
+                String.join(": ", login()),
+                "Content-Type: application/json",
+                "Content-Length: " + body.length(),
+                "",
+                body);
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), node.httpPort())) {
+            socket.setSoTimeout(5_000);
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+
+            String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+
+            assertThat(JSON.readTree(response.substring(response.indexOf('{')))
+                            .at("/results/0/rows/0/0")
+                            .asString())
+                    .hasSize(200_000);
+        }
     }
 
     @Test
