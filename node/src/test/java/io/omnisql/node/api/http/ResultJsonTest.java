@@ -22,7 +22,7 @@ class ResultJsonTest {
 
     private static List<byte @Nullable []> row(@Nullable String... values) {
         return Arrays.stream(values)
-                .map(value -> value == null ? null : value.getBytes(UTF_8))
+                .<byte @Nullable []>map(value -> value == null ? null : value.getBytes(UTF_8))
                 .toList();
     }
 
