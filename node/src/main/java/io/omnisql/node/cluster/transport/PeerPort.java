@@ -34,7 +34,7 @@ final class PeerPort {
 
     private final TransportSettings settings;
     private final Handlers handlers;
-    private final NetServer server;
+    private volatile NetServer server;
     private final Map<NetSocket, Unverified> unproven = new LinkedHashMap<>(); // The oldest first.
 
     private static final class Unverified {
@@ -67,13 +67,17 @@ final class PeerPort {
         this.vertx = vertx;
         this.settings = settings.checked();
         this.handlers = handlers;
+        this.server = createServer();
+    }
+
+    private NetServer createServer() {
         NetServerOptions options = new NetServerOptions(settings.listen())
                 .setSsl(false) // TLS begins when the connection is counted.
                 .setSslHandshakeTimeout(settings.silenceMax().toMillis())
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
                 .setTcpNoDelay(true)
                 .setTcpKeepAlive(true);
-        this.server = vertx.createNetServer(options).connectHandler(this::accept);
+        return vertx.createNetServer(options).connectHandler(this::accept);
     }
 
     Future<NetServer> listen() {
@@ -84,8 +88,15 @@ final class PeerPort {
     private Future<NetServer> listen(int attempts) {
         return server.listen()
                 .recover(failure -> failure instanceof BindException && attempts > 1
-                        ? vertx.timer(BIND_PAUSE_MILLIS).compose(_ -> listen(attempts - 1))
+                        ? vertx.timer(BIND_PAUSE_MILLIS).compose(_ -> listenAgain(attempts - 1))
                         : Future.failedFuture(failure));
+    }
+
+    /** A server that has failed to listen cannot be used again. */
+    private Future<NetServer> listenAgain(int attempts) {
+        var _ = server.close();
+        server = createServer();
+        return listen(attempts);
     }
 
     Future<Void> close() {
