@@ -83,7 +83,14 @@ final class RecoveryScenarios implements AutoCloseable {
         String done = "restartpoints_done FROM pg_stat_checkpointer";
         TestNode former = cluster.leader();
         List<TestNode> standbys = cluster.followers();
+        // From an older restartpoint the next one would begin early, and the later segments would hurry it.
+        former.executeInPostgres("SELECT pg_switch_wal()");
+        former.executeInPostgres("CHECKPOINT");
+        String checkpoint = former.queryPostgres("SELECT checkpoint_lsn FROM pg_control_checkpoint()")
+                .getFirst();
         for (TestNode standby : standbys) {
+            standby.awaitInPostgres("pg_last_wal_replay_lsn() > '" + checkpoint + "'");
+            standby.executeInPostgres("CHECKPOINT");
             override(standby, "max_wal_size", "64MB");
         }
         former.executeInPostgres("CHECKPOINT");
