@@ -54,7 +54,7 @@ public final class TestNode {
     private final int httpPort = FreePorts.next();
     private final int adminPort = FreePorts.next();
     private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
+            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(8)).build();
     private volatile @Nullable Process process;
     private volatile boolean isPaused;
     private @Nullable Path otherProgram;

@@ -1,6 +1,7 @@
 package io.omnisql.node.api.http;
 
 import io.omnisql.base.concurrent.Blocking;
+import io.omnisql.testkit.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -13,7 +14,7 @@ import java.util.Base64;
 
 /** A client of a node's HTTP port. */
 final class HttpCalls implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = TestCluster.TIMEOUT;
     private final HttpClient client = HttpClient.newHttpClient();
     private final URI node;
 
