@@ -1,7 +1,9 @@
 """What clients notice when the leader changes, and how fast a member catches up."""
 
+import math
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 from harness.endpoint import Endpoint, Session
@@ -84,6 +86,54 @@ def handover(trial: Trial) -> Iterator[Row]:
     return trial.in_rounds(job)
 
 
+@contextmanager
+def holders(trial: Trial, endpoint: Endpoint, listeners: int, locks: int, blocks: int) -> Iterator[None]:
+    """Idle sessions with a channel, an advisory lock or a locked row. Each must still have that afterwards."""
+    steps = [("LISTEN news", "UNLISTEN news")] * listeners
+    steps += [(f"SELECT pg_advisory_lock({key})", f"SELECT 1 / pg_advisory_unlock({key})::int") for key in range(locks)]
+    steps += [(f"BEGIN \\; SELECT FROM mutex WHERE id = {key} FOR UPDATE", "COMMIT") for key in range(blocks)]
+    sessions = [Session(trial.lab.space, endpoint) for _ in steps]
+    for session, (take, _) in zip(sessions, steps, strict=True):
+        session.ask(take)
+    time.sleep(2)  # The leader tells the listeners that they have heard all commits.
+    yield
+    for session, (_, release) in zip(sessions, steps, strict=True):
+        session.ask(release)
+        stop(session.process)
+
+
+def grace(trial: Trial) -> Iterator[Row]:
+    """A gateway has 100 listeners, 100 advisory locks and 50 open blocks, or none. All must outlast the change. A further client times its requests."""
+
+    def longest_request(client: Session, change: Callable[[], None]) -> float:
+        with ThreadPoolExecutor(1) as thread:
+            changed = thread.submit(change)
+            seconds, until = 0.0, math.inf
+            while time.monotonic() < until:
+                seconds = max(seconds, timed(lambda: client.ask("SELECT count(*) FROM mutex")))
+                until = min(until, time.monotonic() + 1) if changed.done() else until
+                time.sleep(0.005)
+            changed.result()
+        return seconds
+
+    def job(name: str) -> Figures:
+        cluster = trial.lab.cluster(name, settings={"OMNISQL_POSTGRES_PARAMETERS_MAX_CONNECTIONS": "300"})
+        client = Session(trial.lab.space, cluster.gateway)
+        client.ask("CREATE TABLE IF NOT EXISTS mutex AS SELECT generate_series(0, 99) AS id")
+        figures = {}
+        for case, share in ("no holders", 0), ("250 holders", 50):
+            with holders(trial, cluster.gateway, 2 * share, 2 * share, share):
+                figures[f"handover, {case}", SECONDS] = longest_request(client, cluster.hand_over)
+            cluster.await_ready()
+            with holders(trial, cluster.gateway, 2 * share, 2 * share, share):
+                figures[f"kill, {case}", SECONDS] = longest_request(client, lambda: cluster.kill(cluster.leader))
+            cluster.restart(cluster.leader)
+        stop(client.process)
+        return figures
+
+    return trial.in_rounds(job)
+
+
 def catch_up(trial: Trial) -> Iterator[Row]:
     """A follower misses --rows upserts. The time lasts from its start until it has applied all, while other clients write."""
 
@@ -107,5 +157,6 @@ def catch_up(trial: Trial) -> Iterator[Row]:
 SCENARIOS = {
     "failover": Scenario("pause after a kill of the leader", failover, Sides.CLUSTERS, defaults={"rounds": 10}),
     "handover": Scenario("handover of the leadership", handover, Sides.CLUSTERS, defaults={"rounds": 5}),
+    "grace": Scenario("changes of the leader with locks and listeners", grace, Sides.CLUSTERS, defaults={"rounds": 5}, lab=None),
     "catch-up": Scenario("a follower catches up", catch_up, Sides.CLUSTERS, defaults={"rounds": 1, "rows": 1_000_000}),
 }

@@ -6,7 +6,10 @@ const REASONS: Readonly<Record<string, string>> = {
   foreign_code: "runs code in another language",
   unread_code: "runs code that the node could not read",
   process_id: "may have stored the id of its backend",
-  resources: "has a temporary table, LISTEN, a held cursor or an advisory lock",
+  temporary_objects: "has a temporary table or another temporary object",
+  held_cursors: "has a cursor WITH HOLD",
+  advisory_locks: "has an advisory lock",
+  listener: "listens on a channel",
 };
 
 /** "runs dynamic SQL". The reason of a later release stays as it is. */

@@ -238,7 +238,7 @@ class GatewayIT {
                             viewer.value(
                                     "SELECT node, client_addr, query, pin_reason FROM pg_omnisql.sessions WHERE application_name = 'watched'"))
                     .startsWith("gateway ")
-                    .endsWith(":" + gateway.sqlPort() + "|127.0.0.1|LISTEN news|resources");
+                    .endsWith(":" + gateway.sqlPort() + "|127.0.0.1|LISTEN news|listener");
         }
     }
 

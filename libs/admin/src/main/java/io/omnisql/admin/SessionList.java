@@ -61,7 +61,13 @@ public record SessionList(List<Session> sessions, List<Gap> gaps) {
             @Nullable String id,
             @Nullable Integer loginPid,
             @Nullable Long loginNode,
-            @Nullable Long lastNode) {
+            @Nullable Long lastNode,
+            @Nullable Boolean delaysHandover) {
+        /** Names it for an administrator, without its statement. */
+        public String description() {
+            return "session %s (role %s, database %s, application \"%s\", process %s)"
+                    .formatted(id, role, database, application, primaryPid);
+        }
 
         private Session hidden() {
             return new Session(
@@ -84,7 +90,8 @@ public record SessionList(List<Session> sessions, List<Gap> gaps) {
                     id,
                     loginPid,
                     loginNode,
-                    lastNode);
+                    lastNode,
+                    delaysHandover);
         }
     }
 

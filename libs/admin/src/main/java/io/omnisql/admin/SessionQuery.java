@@ -15,9 +15,13 @@ import org.jspecify.annotations.Nullable;
 public record SessionQuery(
         @Nullable String id,
         @Nullable Integer loginPid,
-        @Nullable Signal signal) {
+        @Nullable Signal signal,
+        @Nullable Boolean delaysHandover) {
     /** Lists all sessions. */
     public static final SessionQuery ALL = new SessionQuery(null, null, null);
+
+    /** Lists the sessions for which a handover waits. */
+    public static final SessionQuery DELAYING = new SessionQuery(null, null, null, true);
 
     /** The effects of pg_cancel_backend and pg_terminate_backend. */
     public enum Signal {
@@ -30,6 +34,11 @@ public record SessionQuery(
         if (signal != null && id == null) {
             throw new IllegalArgumentException("A signal needs the id of a session");
         }
+    }
+
+    /** A query for the sessions with these ids. */
+    public SessionQuery(@Nullable String id, @Nullable Integer loginPid, @Nullable Signal signal) {
+        this(id, loginPid, signal, null);
     }
 
     /** Whether it concerns a session with these values. */

@@ -19,16 +19,20 @@ import io.omnisql.postgres.server.ClientLog;
 import io.omnisql.session.cluster.ClientSessions;
 import io.omnisql.session.cluster.Primary;
 import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.session.execution.RequestListener;
+import io.omnisql.session.grace.Grace;
 import io.omnisql.session.leader.PrimarySessions;
 import io.omnisql.session.leader.Relay;
 import io.omnisql.session.leader.StandbySessions;
 import io.omnisql.session.login.ClientTls;
 import io.omnisql.session.login.RoleLookup;
 import io.omnisql.session.memory.MemoryBudget;
+import io.omnisql.session.plan.Site;
 import io.omnisql.session.pool.Admission;
 import io.omnisql.session.request.Errors;
 import io.omnisql.session.server.PrimaryQuery;
+import io.omnisql.session.server.Server;
 import io.omnisql.session.server.Servers;
 import io.omnisql.session.sharing.BackendPools;
 import io.omnisql.session.wire.Link;
@@ -51,6 +55,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
@@ -92,6 +97,9 @@ public final class PgServer implements ClientSessions {
         public static final int FREQUENT_LOGINS = 20;
     }
 
+    private final AtomicReference<CompletableFuture<Void>> nextChange =
+            new AtomicReference<>(new CompletableFuture<>());
+    private volatile Function<Term, CompletionStage<?>> claimsOfOthers = _ -> CompletableFuture.completedFuture(null);
     private final Vertx vertx;
     private final Settings settings;
     private final PrimarySessions primary;
@@ -115,7 +123,7 @@ public final class PgServer implements ClientSessions {
         this.pools = new BackendPools(settings.frequentLogins());
         var sockets = new Sockets(vertx, log);
         var admission = new Admission(replication, settings.backendsMax(), () -> clusterSessions.get());
-        this.primary = new PrimarySessions(replication, sockets, admission);
+        this.primary = new PrimarySessions(replication, sockets, admission, new AllNodes());
         this.standby = new StandbySessions(replication, sockets, admission);
         this.registry = new SessionRegistry(replication.self(), settings.clientConnectionsMax());
         this.shared = new Shared(
@@ -146,6 +154,43 @@ public final class PgServer implements ClientSessions {
         primary.clusterChanged();
         standby.clusterChanged();
         registry.forEach(session -> session.clusterChanged());
+        nextChange.getAndSet(new CompletableFuture<>()).complete(null);
+    }
+
+    /** Completes when this node knows the term, and its sessions have taken up there what they had. Fails if the grace period ends first. */
+    public CompletionStage<Void> claimsEnded(long term) {
+        var ended = new CompletableFuture<Void>().orTimeout(Grace.LENGTH_MAX.toNanos(), TimeUnit.NANOSECONDS);
+        awaitClaims(term, ended);
+        return ended;
+    }
+
+    private void awaitClaims(long term, CompletableFuture<Void> ended) {
+        CompletableFuture<Void> change = nextChange.get();
+        if (shared.servers().at(Site.LEADER) instanceof Server.OfTerm known
+                && known.term().id() == term) {
+            var _ = registry.ask(_ -> true, Session::claimEnded).onComplete(_ -> ended.complete(null));
+        } else if (!ended.isDone()) {
+            var _ = change.thenRunAsync(() -> awaitClaims(term, ended), Thread::startVirtualThread);
+        }
+    }
+
+    /** Lets the grace period of this node's terms last until the other nodes have no claims left. */
+    public void awaitClaimsWith(Function<Term, CompletionStage<?>> others) {
+        claimsOfOthers = others;
+    }
+
+    private final class AllNodes implements PrimarySessions.Nodes {
+        @Override
+        public CompletionStage<SessionList> sessions(SessionQuery query) {
+            return registry.askCluster(query);
+        }
+
+        @Override
+        public CompletionStage<?> claimsEnded(Term term) {
+            return CompletableFuture.allOf(
+                    claimsOfOthers.apply(term).toCompletableFuture(),
+                    PgServer.this.claimsEnded(term.id()).toCompletableFuture());
+        }
     }
 
     /** Opens the port. The sessions are spread over these event loops. */
@@ -337,6 +382,22 @@ public final class PgServer implements ClientSessions {
     @Override
     public CompletionStage<Void> pause(Primary paused, CompletionStage<Void> end) {
         return primary.pause(paused, end);
+    }
+
+    @Override
+    public CompletionStage<List<SessionList.Session>> lastingWork(Primary leaving) {
+        return primary.lastingWork(leaving);
+    }
+
+    @Override
+    public CompletionStage<List<SessionList.Session>> settle(
+            Primary leaving, CompletionStage<Void> end, Duration limit) {
+        return primary.settle(leaving, end, limit);
+    }
+
+    @Override
+    public CompletionStage<Void> dismiss(Primary leaving) {
+        return primary.dismiss(leaving);
     }
 
     /** Closes the port and all sessions. Blocks for at most {@code grace} while statements run. */

@@ -12,10 +12,12 @@ import io.omnisql.postgres.sql.Pin;
 import io.omnisql.session.execution.ClientOutput;
 import io.omnisql.session.execution.Execution;
 import io.omnisql.session.execution.LoginSignal;
+import io.omnisql.session.execution.Reclaim;
 import io.omnisql.session.execution.RequestOwner;
 import io.omnisql.session.execution.RequestRunner;
 import io.omnisql.session.execution.ThinRequest;
 import io.omnisql.session.execution.Transaction;
+import io.omnisql.session.leader.Control;
 import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.session.plan.ClusterView;
 import io.omnisql.session.plan.EffectiveSettings;
@@ -32,12 +34,14 @@ import io.omnisql.session.sharing.BackendPools;
 import io.omnisql.session.sharing.Borrower;
 import io.omnisql.session.state.ActivityText;
 import io.omnisql.session.state.LastStatement;
+import io.omnisql.session.state.LostLocks;
 import io.omnisql.session.state.SessionState;
 import io.omnisql.session.state.Targets;
 import io.omnisql.session.wire.Link;
 import io.omnisql.session.wire.SocketLink;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;
 import java.time.Duration;
@@ -88,6 +92,9 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     /** The session is idle, and the node asks its backend whether it can be given up. */
     private record Surveying() implements State {}
 
+    /** The session waits for a request, and takes up again what it had at a lost backend. */
+    private record Reclaiming(Transaction transaction, Reclaim reclaim) implements State {}
+
     /** The node has reported an error, and ignores messages up to the next Sync. */
     private record Skipping(Transaction transaction) implements State {}
 
@@ -109,6 +116,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     private final Borrower borrower;
     private final LastStatement lastStatement;
     private final ActivityText activityText;
+    private final LockGuard lockGuard;
     private final long connectedMillis = System.currentTimeMillis();
     private State current = new Opening();
     private boolean isHandling;
@@ -117,6 +125,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     private long pauseTimer = NO_TIMER;
     private long idleTimer = NO_TIMER;
     private int announcedProcessId;
+    private @Nullable Promise<Void> claimEnded;
     private @Nullable Pin countedPin;
     private Runnable uncountPin = () -> {};
 
@@ -141,7 +150,12 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
         LoginSignal.Sender signals = isLocal
                 ? null
                 : new LoginSignal.Sender(loop, remote(), targets, lastStatement, shared.registry()::askCluster);
-        var asker = new RequestRunner.Client(output, startup.settingNames(), signals);
+        SocketAddress remote =
+                shared.defaults().replays() ? remote() : null; // All clients of a router have its address.
+        this.lockGuard = new LockGuard(
+                shared.registry(),
+                remote == null ? null : new LostLocks.Application(startup.role(), remote.hostAddress()));
+        var asker = new RequestRunner.Client(output, startup.settingNames(), signals, lockGuard::mustWait);
         this.runner = new RequestRunner(this, shared.forRequests(), asker, state, targets, borrower, memory);
         this.activityText = new ActivityText(
                 loop, targets, state, lastStatement, shared.replication(), () -> Target.callLimit(state.settings()));
@@ -166,6 +180,10 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
 
     Borrower borrower() {
         return borrower;
+    }
+
+    LockGuard lockGuard() {
+        return lockGuard;
     }
 
     boolean isLocal() {
@@ -193,13 +211,133 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
             case Opening _, Closed _ -> null;
             case Passing _, Busy _, Skipping _ -> "active";
             case Surveying _ -> "idle";
-            case Ready(Transaction transaction) ->
-                switch (transaction.status()) {
+            case Ready _, Reclaiming _ ->
+                switch (transaction().status()) {
                     case 'I' -> "idle";
                     case 'T' -> "idle in transaction";
                     default -> "idle in transaction (aborted)";
                 };
         };
+    }
+
+    /** That of the client, before its running request. */
+    private Transaction transaction() {
+        return switch (current) {
+            case Ready ready -> ready.transaction;
+            case Reclaiming reclaiming -> reclaiming.transaction;
+            case Skipping skipping -> skipping.transaction;
+            case Passing passing -> passing.request.transaction();
+            case Busy busy -> busy.execution.transaction();
+            case Opening _, Surveying _, Closed _ -> Transaction.NONE;
+        };
+    }
+
+    /** Whether it has work under way at the primary that would probably not continue at the next one. */
+    boolean delaysHandover() {
+        boolean isInBlock = transaction() instanceof Transaction.Block block
+                && block.target().site() == Site.LEADER
+                && block.status() == 'T';
+        if (targets.get(Site.LEADER) == null || !(isInBlock || current instanceof Busy || current instanceof Passing)) {
+            return false;
+        }
+        // A backend sends no notifications during a transaction.
+        return (state.pin() != null && (!state.canReclaim() || listens()))
+                || (isInBlock && !runner.hasReplayableBlock())
+                || (current instanceof Busy busy && !busy.execution.canOutlastLeader());
+    }
+
+    private boolean listens() {
+        return !state.holdings().channels().isEmpty();
+    }
+
+    /** Completes when the session has nothing left to take up at the present primary. */
+    Future<Void> claimEnded() {
+        if (claimEnded == null && !mayClaim()) {
+            return Future.succeededFuture();
+        }
+        claimEnded = claimEnded == null ? Promise.promise() : claimEnded;
+        return claimEnded.future();
+    }
+
+    private boolean mayClaim() {
+        Target primary = targets.get(Site.LEADER);
+        boolean isSettled =
+                primary != null && primary.server().isCurrent() && state.stake().isOfBackend();
+        return !(current instanceof Closed)
+                && !isSettled
+                && (state.canReclaim() || (transaction().status() == 'T' && runner.hasBlockToClaim()));
+    }
+
+    private void checkClaim() {
+        if (!state.stake().lacksHoldings()) {
+            lockGuard.settle();
+        }
+        Promise<Void> ended = claimEnded;
+        if (ended != null && !mayClaim()) {
+            claimEnded = null;
+            ended.complete();
+        }
+    }
+
+    /** The grace period does not wait for the client's next request. */
+    private void reclaimIfDue() {
+        Transaction transaction = transaction();
+        boolean isLost = transaction instanceof Transaction.Lost
+                || (transaction instanceof Transaction.Block block
+                        && block.target().loss() != null);
+        boolean withBlock = isLost && transaction.status() == 'T' && runner.hasBlockToClaim();
+        if (!(withBlock || state.stake().lacksHoldings()) || !(current instanceof Ready)) {
+            return;
+        }
+        if (isLost) {
+            state.rollBack();
+        }
+        var reclaiming = new Reclaiming(
+                isLost ? new Transaction.Lost(transaction.status()) : transaction, runner.reclaim(withBlock));
+        current = reclaiming;
+        borrower.retain();
+        var _ = reclaiming
+                .reclaim
+                .run(state.settings().timeout())
+                .onSuccess(result -> loop.runOnContext(_ -> handle(() -> {
+                    if (current.equals(reclaiming)) {
+                        reclaimed(reclaiming.transaction, result);
+                    }
+                })));
+    }
+
+    private void reclaimed(Transaction transaction, Reclaim.Result result) {
+        switch (result) {
+            case Reclaim.Continued(Target target, Duration idleLeft) -> {
+                var ready = new Ready(new Transaction.Block(target, 'T'));
+                current = ready;
+                limitIdleness(ready, idleLeft);
+            }
+            case Reclaim.WithoutBlock() -> {
+                current = new Ready(transaction);
+                reportSurvey();
+            }
+            case Reclaim.Fatal(SqlError error) -> end(error);
+        }
+    }
+
+    /** The replay has restarted PostgreSQL's timer for an idle block. */
+    @SuppressWarnings("ReferenceEquality") // An equal state may be a later one.
+    private void limitIdleness(Ready ready, Duration left) {
+        if (left.isPositive()) {
+            long _ = schedule(left, () -> {
+                if (current == ready) {
+                    end(Errors.IDLE_IN_BLOCK_TIMEOUT);
+                }
+            });
+        }
+    }
+
+    private void reportSurvey() {
+        Target primary = targets.get(Site.LEADER);
+        if (primary != null && isIdle(current)) {
+            primary.surveyed(listens() && state.canReclaim());
+        }
     }
 
     /** The session will end if its client turns out to be pg_dump. */
@@ -308,6 +446,8 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
         if (current instanceof Closed) {
             return;
         }
+        reclaimIfDue();
+        checkClaim();
         if (!(current instanceof Busy busy) || busy.execution.isRunning() || output.isOverfull()) {
             output.flush();
         }
@@ -345,8 +485,13 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     public void evict() {
         loop.runOnContext(_ -> handle(() -> {
             LOG.warnf("Closing the session that holds most of the memory for clients: role=%s", startup.role());
-            end(current instanceof Busy busy ? busy.execution.endingError(MemoryBudget.EVICTED) : MemoryBudget.EVICTED);
+            interrupt(MemoryBudget.EVICTED);
         }));
+    }
+
+    /** Ends the session for this reason, with an error that denies no commit. */
+    void interrupt(SqlError reason) {
+        handle(() -> end(current instanceof Busy busy ? busy.execution.endingError(reason) : reason));
     }
 
     private static boolean isIdle(State state) {
@@ -375,7 +520,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     }
 
     private boolean endIfDue() {
-        Transaction between = current instanceof Ready ready ? ready.transaction : null;
+        Transaction between = current instanceof Ready || current instanceof Reclaiming ? transaction() : null;
         if (isClientGone
                 && (current instanceof Busy busy ? !busy.execution.mustFinish() : current instanceof Opening)) {
             close();
@@ -397,6 +542,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
         return switch (current) {
             case Ready _, Skipping _ -> !client.isFull();
             case Busy busy -> busy.execution.takesInput(reader.isWithinMessage());
+            case Reclaiming reclaiming -> reclaiming.reclaim.waitsForCluster() && !client.isFull();
             case Opening _, Passing _, Surveying _, Closed _ -> false;
         };
     }
@@ -445,6 +591,10 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     }
 
     private void take(Request request) {
+        if (current instanceof Reclaiming(Transaction transaction, Reclaim reclaim)) {
+            current = new Ready(transaction); // The request goes on with it, and can be cancelled meanwhile.
+            reclaim.withdraw();
+        }
         if (request.last().type() == 'X') {
             close();
         } else if (current instanceof Busy busy) {
@@ -507,6 +657,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
 
     private void becomeReady(Transaction transaction, boolean tellsClient) {
         current = new Ready(transaction);
+        reportSurvey();
         reader.releaseMemory();
         reader.requestEnded(!(transaction instanceof Transaction.Block));
         if (transaction instanceof Transaction.None && !isLocal) {
@@ -521,14 +672,14 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
         output.release();
     }
 
-    /** PostgreSQL applies idle_session_timeout only to a session that has a backend. */
+    /** PostgreSQL applies idle_session_timeout only to a session that has a backend, and the node restarts that timer for locks and channels. */
     private void restartIdleTimer() {
         stopIdleTimer();
         if (state.idleTimeout().isPositive()) {
             idleTimer = schedule(state.idleTimeout(), () -> {
-                if (isIdle(current) && !state.hasLastBackend() && !reader.isBetweenMessages()) {
+                if (isIdle(current) && (!state.hasLastBackend() || state.canReclaim()) && !reader.isBetweenMessages()) {
                     end(Errors.IDLE_TIMEOUT);
-                } else if (isIdle(current) || current instanceof Surveying) {
+                } else if (isIdle(current) || current instanceof Surveying || current instanceof Reclaiming) {
                     restartIdleTimer();
                 }
             });
@@ -566,11 +717,13 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     }
 
     @Override
-    public void received(Target target, Frames received) {
-        Frames frame = received.type() == 'A' ? withKnownSender(target, received) : received;
+    public void received(Target target, Frames frame) {
+        if (frame.type() == 'A') {
+            output.notification(withKnownSender(target, frame));
+            return;
+        }
         boolean isAnswer = current instanceof Busy busy && busy.execution.take(target, frame);
-        // A notification, or a notice of an idle session.
-        if (!isAnswer && state.isAt(target) && (frame.type() == 'A' || frame.type() == 'N')) {
+        if (!isAnswer && state.isAt(target) && frame.type() == 'N') {
             output.pass(frame);
         }
     }
@@ -598,10 +751,16 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
         boolean mayKnowOfLock = !(current instanceof Busy busy) || busy.execution.hasShownEffects();
         if (fatal != null && endsSession(target, BackendMessage.sqlState(fatal))) {
             end(fatal);
-        } else if (pin != null) {
+            return;
+        }
+        boolean hasNewLock = target.site() == Site.LEADER && mayKnowOfLock && state.mayHaveNewLock();
+        if (hasNewLock || (target.site() == Site.LEADER && state.holdings().hasLocks())) {
+            lockGuard.doubt();
+        }
+        if (pin != null && state.stake().isOfBackend() && !mayReclaimFrom(target, loss)) {
             end(Errors.stateLost(pin));
-        } else if (target.site() == Site.LEADER && mayKnowOfLock && state.mayHaveNewLock()) {
-            end(Errors.stateLost(new Pin(Pin.Reason.RESOURCES)));
+        } else if (hasNewLock) {
+            end(Errors.stateLost(new Pin(Pin.Reason.ADVISORY_LOCKS)));
         } else if (state.hasUnsurveyedCommitAt(target)) {
             end(Errors.SETTINGS_LOST);
         } else {
@@ -610,6 +769,13 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
                 busy.execution.lost(target, loss);
             }
         }
+    }
+
+    /** If a request may have released a lock, the next holder may have had its answer, and wins. */
+    private boolean mayReclaimFrom(Target target, Target.Loss loss) {
+        return state.canReclaim()
+                && target.claim(listens()) != null
+                && (loss.parting() == Control.Parting.KEPT_IDLE || !state.mayHaveReleased());
     }
 
     /** The session survives if the node itself has ended the target, or a target that was not in use has timed out. */
@@ -624,7 +790,10 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     void clusterChanged() {
         handle(() -> {
             borrower.clusterChanged();
-            targets.clusterChanged(current instanceof Busy busy && busy.execution.isUnderWay());
+            targets.clusterChanged(state.canReclaim() || (current instanceof Busy busy && busy.execution.isUnderWay()));
+            if (current instanceof Reclaiming reclaiming) {
+                reclaiming.reclaim.clusterChanged();
+            }
             if (current instanceof Busy busy) {
                 busy.execution.clusterChanged();
             }
@@ -647,6 +816,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     }
 
     private void end(Buffer fatal) {
+        lockGuard.fail();
         if (!(current instanceof Closed) && !output.isWithinMessage()) {
             shared.listener().get().failed(BackendMessage.sqlState(fatal));
             output.add(fatal);
@@ -668,8 +838,13 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
             busy.execution.clientGone();
             busy.execution.close();
         }
+        if (last instanceof Reclaiming reclaiming) {
+            reclaiming.reclaim.stop();
+        }
+        lockGuard.settle();
+        checkClaim();
         borrower.close(isIdle(last));
-        targets.close(!(last instanceof Busy));
+        targets.close(!(last instanceof Busy || last instanceof Reclaiming));
         count(null);
         memoryWait.stop();
         memory.close();

@@ -31,7 +31,7 @@ final class SessionListing {
     /** Any thread. The sessions get the query's signal after they have been described. */
     static CompletionStage<List<SessionList.Session>> of(SessionRegistry registry, String node, SessionQuery query) {
         List<CompletableFuture<Optional<SessionList.Session>>> rows = registry.find(query).entrySet().stream()
-                .map(named -> visit(named.getKey(), named.getValue(), node, query.signal()))
+                .map(named -> visit(named.getKey(), named.getValue(), node, query))
                 .toList();
         return CompletableFuture.allOf(rows.toArray(CompletableFuture[]::new))
                 .thenApply(
@@ -39,11 +39,15 @@ final class SessionListing {
     }
 
     private static CompletableFuture<Optional<SessionList.Session>> visit(
-            Session session, SessionRegistry.Name name, String node, @Nullable Signal signal) {
+            Session session, SessionRegistry.Name name, String node, SessionQuery query) {
+        Signal signal = query.signal();
         Executor loop = task -> session.context().runOnContext(_ -> task.run());
         return CompletableFuture.supplyAsync(
                         () -> {
-                            Optional<SessionList.Session> row = describe(session, name, node);
+                            Optional<SessionList.Session> row =
+                                    query.delaysHandover() == null || session.delaysHandover()
+                                            ? describe(session, name, node)
+                                            : Optional.empty();
                             Future<?> sent =
                                     signal == null || row.isEmpty() ? Future.succeededFuture() : send(session, signal);
                             return sent.transform(_ -> Future.succeededFuture(row))
@@ -101,7 +105,8 @@ final class SessionListing {
                 name.id(),
                 name.loginPid(),
                 loginNode.orElse(null),
-                lastNode == null ? null : lastNode.value()));
+                lastNode == null ? null : lastNode.value(),
+                session.delaysHandover()));
     }
 
     private static @Nullable Integer processId(Session session, Site site) {

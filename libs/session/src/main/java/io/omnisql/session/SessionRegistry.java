@@ -4,6 +4,7 @@ import io.omnisql.admin.SessionList;
 import io.omnisql.admin.SessionQuery;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.session.state.LostLocks;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.security.SecureRandom;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,8 @@ final class SessionRegistry {
     private final Map<CancelKey, Session> byKey = new HashMap<>();
     /** Wrong keys in the current second, by the hash of their process id. */
     private final int[] guesses = new int[1 << 10];
+
+    private final LostLocks lostLocks = new LostLocks();
 
     private long guessesSecond;
     private int clients;
@@ -162,6 +166,30 @@ final class SessionRegistry {
     /** Runs the action for each session, on its event loop. */
     void forEach(Consumer<Session> action) {
         all().forEach(session -> session.context().runOnContext(ignored -> action.accept(session)));
+    }
+
+    /** Runs the action for some sessions, on their event loops, and completes after that. */
+    Future<?> visit(Predicate<Session> isWanted, Consumer<Session> action) {
+        return ask(isWanted, session -> {
+            action.accept(session);
+            return Future.succeededFuture();
+        });
+    }
+
+    /** The same for an action that takes time. */
+    Future<?> ask(Predicate<Session> isWanted, Function<Session, Future<Void>> action) {
+        return Future.join(all().stream()
+                .filter(isWanted)
+                .map(session -> {
+                    Promise<Void> done = Promise.promise();
+                    session.context().runOnContext(_ -> action.apply(session).onComplete(done));
+                    return done.future();
+                })
+                .toList());
+    }
+
+    LostLocks lostLocks() {
+        return lostLocks;
     }
 
     synchronized List<Session> all() {

@@ -110,6 +110,13 @@ class BlockReplayTest {
                         value("SELECT count(*) FROM pg_locks WHERE NOT granted").equals(Integer.toString(count)));
     }
 
+    /** The next primary has what this statement does before any block is replayed. */
+    private static void failOverAfter(String sql) throws SQLException {
+        cluster.endTerm();
+        direct(sql);
+        cluster.beginTerm();
+    }
+
     private void assertRolledBack() throws SQLException {
         assertThat(client.query("COMMIT")).startsWith("E[40001").endsWith("Z[I]");
         assertThat(client.value("SELECT balance FROM account")).isEqualTo("100");
@@ -135,8 +142,7 @@ class BlockReplayTest {
     @Test
     void writesThatTheClientHasNotSeenApplyToTheNewData() throws SQLException {
         client.run("BEGIN", DEBIT);
-        cluster.beginTerm();
-        direct("UPDATE account SET balance = 50");
+        failOverAfter("UPDATE account SET balance = 50");
 
         assertThat(client.query("COMMIT")).isEqualTo(COMMITTED);
         assertThat(value("SELECT balance FROM account")).isEqualTo("49");
@@ -235,8 +241,7 @@ class BlockReplayTest {
         for (String sql : steps.split(" -> ", 0)) {
             String _ = client.query(sql);
         }
-        cluster.beginTerm();
-        direct("UPDATE other SET n = 2");
+        failOverAfter("UPDATE other SET n = 2");
 
         assertRolledBack();
     }
@@ -246,8 +251,7 @@ class BlockReplayTest {
         client.exchange(new Parse("read", "TABLE other", List.of()), SYNC);
         client.run("BEGIN", DEBIT);
         client.exchange(bind("read"), EXECUTE, SYNC);
-        cluster.beginTerm();
-        direct("UPDATE other SET n = 2");
+        failOverAfter("UPDATE other SET n = 2");
 
         assertRolledBack();
     }
@@ -258,8 +262,6 @@ class BlockReplayTest {
                 "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ",
                 "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE",
                 "DECLARE c CURSOR FOR TABLE other",
-                "SELECT pg_advisory_xact_lock(7)",
-                "SELECT take_turn()",
                 "SELECT exclude()",
                 "LOCK other IN ACCESS SHARE MODE",
                 "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE false",
@@ -288,6 +290,8 @@ class BlockReplayTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "SELECT pg_advisory_xact_lock(7)",
+                "SELECT take_turn()",
                 "PREPARE p AS SELECT 1; EXECUTE p; DEALLOCATE p",
                 "EXECUTE kept; DEALLOCATE kept; PREPARE kept AS SELECT 2",
                 "EXECUTE kept; DEALLOCATE ALL",
@@ -326,7 +330,7 @@ class BlockReplayTest {
 
     @Test
     void hintOfTheRequestThatMeetsTheFailoverCounts() {
-        client.run("BEGIN", DEBIT);
+        client.run("BEGIN", "TABLE other");
         cluster.beginTerm();
         assertThat(client.query("/* omnisql: replay=off */ COMMIT")).startsWith("E[40001");
 
@@ -430,9 +434,8 @@ class BlockReplayTest {
     @ParameterizedTest
     @CsvSource({"TABLE other, Z[E]", "COMMIT, Z[I]"})
     void replayThatWaitsForALockCanBeCancelled(String sql, String status) throws IOException, SQLException {
-        client.run("BEGIN", DEBIT);
-        cluster.beginTerm();
-        direct("BEGIN; " + DEBIT);
+        client.run("BEGIN", "TABLE account");
+        failOverAfter("BEGIN; LOCK account");
         client.start(sql);
         awaitBlocked(1);
 
@@ -444,8 +447,8 @@ class BlockReplayTest {
 
     @ParameterizedTest
     @CsvSource({"1, C[COMMIT]", "2, E[40001"})
-    void replayOutlastsOneMoreFailover(int failovers, String answer) throws SQLException {
-        client.run("BEGIN", DEBIT);
+    void replayWithoutLocksOutlastsOneMoreFailover(int failovers, String answer) throws SQLException {
+        client.run("BEGIN", "TABLE account");
         cluster.beginTerm();
         direct("BEGIN; LOCK account");
         client.start("COMMIT");
@@ -457,14 +460,12 @@ class BlockReplayTest {
         direct("COMMIT");
 
         assertThat(client.answer()).startsWith(answer);
-        assertThat(value("SELECT balance FROM account")).isEqualTo(failovers == 1 ? "99" : "100");
     }
 
     @Test
     void replayThatWaitsForALockEndsAfterTheTimeout() throws SQLException {
         client.run("SET omnisql.timeout = '1s'", "BEGIN", DEBIT);
-        cluster.beginTerm();
-        direct("BEGIN; " + DEBIT);
+        failOverAfter("BEGIN; " + DEBIT);
 
         assertRolledBack();
         awaitBlocked(0);

@@ -187,13 +187,13 @@ class ExactMoveTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            CREATE TABLE account ()                                 | resources
-            SELECT 1 AS id INTO account                             | resources
-            EXPLAIN ANALYZE CREATE TABLE account AS SELECT          | resources
-            SELECT hide()                                           | resources
-            SELECT hide_by_query()                                  | resources
-            SET search_path = public; SELECT hide_with_own_path()   | resources
-            SELECT pg_create_physical_replication_slot('a', false, true) | resources
+            CREATE TABLE account ()                                 | temporary_objects
+            SELECT 1 AS id INTO account                             | temporary_objects
+            EXPLAIN ANALYZE CREATE TABLE account AS SELECT          | temporary_objects
+            SELECT hide()                                           | temporary_objects
+            SELECT hide_by_query()                                  | temporary_objects
+            SET search_path = public; SELECT hide_with_own_path()   | temporary_objects
+            SELECT pg_create_physical_replication_slot('a', false, true) | temporary_objects
             INSERT INTO account VALUES (pg_backend_pid())           | process_id
             INSERT INTO context DEFAULT VALUES                      | process_id
             SELECT enter(pg_backend_pid())                          | process_id

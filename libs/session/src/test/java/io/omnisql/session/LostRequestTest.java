@@ -217,10 +217,11 @@ class LostRequestTest {
         client.run(steps.split(" -> ", 2));
         client.run("INSERT INTO t VALUES (1)");
 
-        fixture.cluster.beginTerm();
+        fixture.cluster.endTerm();
         assertThat(client.isSilentFor(LIMIT)).isTrue();
+        fixture.cluster.beginTerm();
 
-        assertThat(client.query("COMMIT")).startsWith("E[" + sqlState).endsWith("] closed");
+        assertThat(client.answer()).startsWith("E[" + sqlState).endsWith("] closed");
         assertThat(fixture.direct("TABLE t")).isEmpty();
     }
 

@@ -120,7 +120,7 @@ class PinningTest {
             SELECT pg_replication_origin_session_setup('source')         @ foreign_code in pg_replication_origin_session_setup
             SELECT U&"p\\0075t"('app.tenant', 'b')                       @ unread_code
             CREATE FUNCTION f() RETURNS int RETURN 1; SELECT f(); DROP FUNCTION f @ unread_code
-            SELECT holds()                                               @ resources
+            SELECT holds(); CREATE TEMP TABLE scratch ()                 @ temporary_objects
             """)
     void sessionWithUnknownStateStaysOnThePrimaryAndEndsWithIt(String sql, String reason) throws IOException {
         try (WireClient client = open()) {

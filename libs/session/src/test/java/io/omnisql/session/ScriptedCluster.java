@@ -4,6 +4,7 @@ import static io.omnisql.session.PgServer.Settings.FREQUENT_LOGINS;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.omnisql.admin.SessionList;
+import io.omnisql.admin.SessionQuery;
 import io.omnisql.base.hba.HbaRules;
 import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.omnipaxos.NodeId;
@@ -24,6 +25,7 @@ import io.omnisql.session.cluster.Standby;
 import io.omnisql.session.cluster.Term;
 import io.omnisql.session.cluster.WatchedWrite;
 import io.omnisql.session.cluster.WatchedWrite.Outcome;
+import io.omnisql.session.grace.TermHistory;
 import io.omnisql.testkit.FreePorts;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.PostgresPrograms;
@@ -36,6 +38,7 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -83,6 +86,10 @@ final class ScriptedCluster implements AutoCloseable {
     final AtomicInteger listings = new AtomicInteger();
     final AtomicInteger catalogVersion = new AtomicInteger();
     volatile long leadersIndex = 1;
+
+    /** A drop is decided when this has completed. */
+    volatile CompletableFuture<Void> dropDecision = completedFuture(null);
+
     volatile LongSupplier decidedPosition = () -> 0;
     volatile CompletableFuture<Void> capacity = completedFuture(null);
     /** The grant for linearizable reads at the leader. */
@@ -105,6 +112,7 @@ final class ScriptedCluster implements AutoCloseable {
     private final List<Node> nodes;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger terms = new AtomicInteger();
+    private final TermHistory history = new TermHistory();
     private volatile @Nullable Primary primary;
     private volatile @Nullable Term known;
     private volatile @Nullable Standby standby;
@@ -153,17 +161,21 @@ final class ScriptedCluster implements AutoCloseable {
         nodes = List.of(
                 new Node(1, encryption, secret, backendsMax, frequentLogins),
                 new Node(2, encryption, secret, backendsMax, frequentLogins));
-        nodes.forEach(node -> node.server.countSessionsWith(this::sessions));
+        nodes.forEach(node -> node.server.countSessionsWith(() -> {
+            listings.incrementAndGet();
+            return sessions(SessionQuery.ALL);
+        }));
+        server(1).findSessionsWith(this::sessions);
+        server(1).awaitClaimsWith(term -> server(2).claimsEnded(term.id()));
         restartStandby();
         beginTerm();
     }
 
-    private CompletionStage<SessionList> sessions() {
-        listings.incrementAndGet();
+    private CompletionStage<SessionList> sessions(SessionQuery query) {
         return server(1)
-                .listSessions("1")
+                .listSessions("1", query)
                 .thenCombine(
-                        server(2).listSessions("2"),
+                        server(2).listSessions("2", query),
                         (first, second) -> new SessionList(
                                 Stream.concat(first.stream(), second.stream()).toList(), List.of()));
     }
@@ -221,8 +233,24 @@ final class ScriptedCluster implements AutoCloseable {
 
     /** Ends the term, and begins another one. The follower still names the earlier term. */
     void beginTermUnnoticed() {
-        primary = new ScriptedPrimary(new Term(new NodeId(1), terms.incrementAndGet()));
+        history.opened(terms.incrementAndGet());
+        primary = new ScriptedPrimary(new Term(new NodeId(1), terms.get()));
         changed();
+    }
+
+    /** Ends the sessions of the term as a planned change does, and then the term. */
+    void handOver() {
+        var _ = server(1)
+                .settle(primary(), new CompletableFuture<>(), Duration.ZERO)
+                .toCompletableFuture()
+                .join();
+        server(1).dismiss(primary()).toCompletableFuture().join();
+        endTerm();
+    }
+
+    /** The log gets a commit. */
+    void logCommit() {
+        history.committed(++leadersIndex);
     }
 
     /** Closes the follower's connections to the leader, whose term goes on. */
@@ -318,6 +346,14 @@ final class ScriptedCluster implements AutoCloseable {
         public CompletionStage<Void> barrierWithIds() {
             barriersWithIds.incrementAndGet();
             return barrier();
+        }
+
+        @Override
+        public CompletionStage<Void> barrierWithDrop(int processId) {
+            return equals(primary)
+                    ? dropDecision.thenRun(() ->
+                            history.dropped(ByteBuffer.allocate(Integer.BYTES).putInt(0, processId), leadersIndex + 1))
+                    : CompletableFuture.failedFuture(new IOException("The term has ended"));
         }
 
         @Override
@@ -460,6 +496,11 @@ final class ScriptedCluster implements AutoCloseable {
                     openWatches.remove(id);
                 }
             };
+        }
+
+        @Override
+        public TermHistory terms() {
+            return history;
         }
 
         @Override

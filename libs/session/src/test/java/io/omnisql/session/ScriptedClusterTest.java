@@ -519,9 +519,7 @@ class ScriptedClusterTest {
         @ValueSource(
                 strings = {
                     "CREATE TEMP TABLE scratch ()",
-                    "LISTEN news",
-                    "SELECT pg_advisory_lock(2)",
-                    "SELECT take_lock()",
+                    "BEGIN; SELECT take_lock()",
                     "BEGIN; SELECT pg_advisory_lock(2)",
                     "DECLARE held CURSOR WITH HOLD FOR SELECT 1"
                 })

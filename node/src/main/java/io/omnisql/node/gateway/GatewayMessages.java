@@ -35,7 +35,9 @@ final class GatewayMessages {
         /** A query for sessions. A gateway answers with its {@link Sessions}, and a member with the list of all nodes. */
         SESSIONS(4),
         /** Gateway to member: an {@link Await}. The answer is a {@link Shown}. */
-        AWAIT(5);
+        AWAIT(5),
+        /** Leader to gateway: the id of its term. The answer comes when the sessions have no claims left. */
+        CLAIMS(6);
 
         private final byte code;
 

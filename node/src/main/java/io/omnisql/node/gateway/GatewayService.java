@@ -19,11 +19,13 @@ import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.engine.Replicator;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.session.cluster.Term;
 import io.vertx.core.Context;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -119,6 +121,13 @@ public final class GatewayService {
                         Map.Entry::getKey, link -> Kind.SESSIONS.send(link.getValue(), query, timeout)));
     }
 
+    /** Asks each connected gateway to answer when its sessions have taken up in this term what they had. */
+    public List<CompletionStage<byte[]>> claimsEnded(Term term, Duration timeout) {
+        return gateways.keySet().stream()
+                .map(link -> Kind.CLAIMS.send(link, term.id(), timeout))
+                .toList();
+    }
+
     private Map<String, GatewayLink> linksByName() {
         Map<String, GatewayLink> links = new HashMap<>();
         gateways.forEach((link, load) -> load.ifPresent(known -> links.put(known.name(), link)));
@@ -145,7 +154,7 @@ public final class GatewayService {
             case CANCEL -> cancel(from, Json.read(request, CancelKey.class));
             case SESSIONS ->
                 allSessions.apply(Json.read(request, SessionQuery.class)).thenApply(Json::write);
-            case REPORT -> throw new IOException("only a gateway takes this call: " + kind);
+            case REPORT, CLAIMS -> throw new IOException("only a gateway takes this call: " + kind);
         };
     }
 

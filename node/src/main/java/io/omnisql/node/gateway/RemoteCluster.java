@@ -107,6 +107,9 @@ public final class RemoteCluster implements Replication, AutoCloseable {
         /** Cancels the request of the session with this key, if there is one. */
         CompletionStage<?> cancel(CancelKey key);
 
+        /** Completes when they have taken up in this term what they had. */
+        CompletionStage<?> claimsEnded(long term);
+
         /** Ends all sessions. */
         CompletionStage<?> end(SqlError error);
     }
@@ -453,6 +456,8 @@ public final class RemoteCluster implements Replication, AutoCloseable {
                             .thenApplyAsync(
                                     sessions -> Json.write(new GatewayMessages.Sessions(sessions, List.of())),
                                     Thread::startVirtualThread);
+                case CLAIMS ->
+                    clients().claimsEnded(Json.read(request, Long.class)).thenApply(_ -> GatewayMessages.NOTHING);
                 case REFRESH, SEARCH, AWAIT -> throw new IOException("a gateway has no log");
             };
         }

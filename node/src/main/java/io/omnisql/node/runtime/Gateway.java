@@ -82,6 +82,11 @@ public final class Gateway implements AutoCloseable {
         }
 
         @Override
+        public CompletionStage<?> claimsEnded(long term) {
+            return server.claimsEnded(term);
+        }
+
+        @Override
         public CompletionStage<?> end(SqlError error) {
             return server.endSessions(error);
         }

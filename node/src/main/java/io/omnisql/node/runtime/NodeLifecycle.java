@@ -8,9 +8,11 @@ import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.node.cluster.membership.ReaderJoining;
 import io.omnisql.node.cluster.membership.ReaderWatch;
+import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.cluster.transport.DiscoveryService;
 import io.omnisql.node.cluster.transport.TransportSettings;
 import io.omnisql.node.migration.Migration;
+import io.omnisql.node.replication.HandoverMode;
 import io.omnisql.node.restore.ClusterRestore;
 import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.recovery.RecoveryOrder;
@@ -313,9 +315,10 @@ public final class NodeLifecycle implements AutoCloseable {
 
     /**
      * Moves clients and leadership away. A handover makes all new transactions wait, so it begins only when those that are open now
-     * have ended. The waits for transactions share one timeout.
+     * have ended. The waits for transactions share one timeout. Returns the refusal of a patient handover.
      */
-    void drain(NodeRuntime.Components running, Duration timeout, Duration handOverMax) throws InterruptedException {
+    Optional<Reply> drain(NodeRuntime.Components running, HandoverMode mode, Duration timeout, Duration handOverMax)
+            throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         PgServer server = running.sqlServer();
         server.drain(true);
@@ -323,15 +326,17 @@ public final class NodeLifecycle implements AutoCloseable {
             LOG.warnf("The drain waits no longer for open transactions: timeout=%s", timeout);
         }
         if (parts.view().isDraining()) { // It may have been cancelled meanwhile.
-            running.handOver().transferLeadership(handOverMax);
+            Optional<Reply> refusal = running.handOver().transferLeadership(mode, handOverMax);
             server.awaitNoSessions(Duration.ofNanos(deadline - System.nanoTime()));
+            return refusal;
         }
+        return Optional.empty();
     }
 
     private void leave(NodeRuntime.Components running) {
         running.replicator().leave();
         try {
-            drain(running, parts.config().node().drainTimeout(), HAND_OVER_MAX);
+            var _ = drain(running, HandoverMode.FORCED, parts.config().node().drainTimeout(), HAND_OVER_MAX);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

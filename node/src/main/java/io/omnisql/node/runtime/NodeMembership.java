@@ -17,6 +17,7 @@ import io.omnisql.node.cluster.membership.ReaderId;
 import io.omnisql.node.cluster.membership.Reconfiguration;
 import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.cluster.membership.SurvivorCheck;
+import io.omnisql.node.replication.HandoverMode;
 import io.omnisql.node.restore.StandbyState;
 import java.io.IOException;
 import java.time.Duration;
@@ -110,8 +111,8 @@ record NodeMembership(AdministeredNode node) implements MembershipAdmin {
     }
 
     @Override
-    public Reply handOver(@Nullable Long memberId, boolean isImmediate) {
-        return node.asMember(running -> running.handOver().order(memberId, isImmediate, HandOver.TIMEOUT));
+    public Reply handOver(@Nullable Long memberId, HandoverMode mode) {
+        return node.asMember(running -> running.handOver().order(memberId, mode, HandOver.TIMEOUT));
     }
 
     @Override
@@ -142,7 +143,15 @@ record NodeMembership(AdministeredNode node) implements MembershipAdmin {
         return node.withComponents(running -> {
             if (drain) {
                 node.lifecycle().awaitStopDelay();
-                node.lifecycle().drain(running, /* timeout= */ DRAIN_MAX, /* handOverMax= */ HandOver.TIMEOUT);
+                Optional<Reply> refusal = node.lifecycle()
+                        .drain(
+                                running,
+                                HandoverMode.PATIENT,
+                                /* timeout= */ DRAIN_MAX,
+                                /* handOverMax= */ HandOver.TIMEOUT);
+                if (refusal.isPresent()) {
+                    return refusal.get();
+                }
             } else {
                 running.sqlServer().drain(false);
             }

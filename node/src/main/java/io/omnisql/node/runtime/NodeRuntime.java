@@ -1,11 +1,13 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.admin.SessionList;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.file.TextFile;
 import io.omnisql.node.api.admin.NodeFacts;
 import io.omnisql.node.api.admin.NodeWarnings;
 import io.omnisql.node.api.admin.NodeWatch;
 import io.omnisql.node.api.http.SqlService;
+import io.omnisql.node.api.sessions.ClusterClaims;
 import io.omnisql.node.api.sessions.ClusterSessions;
 import io.omnisql.node.api.sessions.SessionsFile;
 import io.omnisql.node.backup.BackupParts;
@@ -29,6 +31,7 @@ import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.log.storage.WalSettings;
 import io.omnisql.node.log.storage.WriteAheadLog;
 import io.omnisql.node.migration.Migration;
+import io.omnisql.node.replication.HandoverMode;
 import io.omnisql.node.replication.engine.Bootstrap;
 import io.omnisql.node.replication.engine.LimitCalls;
 import io.omnisql.node.replication.engine.Replicator;
@@ -275,8 +278,13 @@ final class NodeRuntime implements AutoCloseable {
 
     private record Primaries(Replicator replicator) implements HandOver.Primaries {
         @Override
-        public boolean handOver(@Nullable NodeId to, boolean isImmediate) {
-            return replicator.handOver(to, isImmediate);
+        public boolean handOver(@Nullable NodeId to, HandoverMode mode) {
+            return replicator.handOver(to, mode);
+        }
+
+        @Override
+        public List<SessionList.Session> delays() {
+            return replicator.handoverDelays();
         }
 
         @Override
@@ -325,6 +333,7 @@ final class NodeRuntime implements AutoCloseable {
         sessions.serveClients();
         new SessionsFile(sessions, built.postgres.files()).start(closing(new Periodic()));
         CallDispatcher dispatcher = dispatcher(built, prewarmer, sessions);
+        new ClusterClaims(replicator, built.sqlServer, transport, gateways).serve(dispatcher);
         components = built;
         transport.start(
                 cluster.directory(built.configuration.current()),

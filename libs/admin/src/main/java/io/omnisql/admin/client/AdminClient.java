@@ -12,6 +12,7 @@ import io.omnisql.admin.Readiness;
 import io.omnisql.admin.ReconfigureRequest;
 import io.omnisql.admin.RecoveryRequest;
 import io.omnisql.admin.RollbackRequest;
+import io.omnisql.admin.SessionList;
 import io.omnisql.admin.UpgradeRequest;
 import io.omnisql.admin.UpgradeStatus;
 import io.omnisql.admin.backup.Job;
@@ -96,14 +97,22 @@ public final class AdminClient {
 
     /** Transfers the leadership to this member, or to the most suitable one if it is null. Returns the id of the new leader. */
     public long handOver(@Nullable Long memberId) {
-        return handOver(memberId, false);
+        return handOver(memberId, false, false);
     }
 
-    /** Like {@link #handOver(Long)}. An immediate handover waits for no checkpoint. */
-    public long handOver(@Nullable Long memberId, boolean isImmediate) {
-        return post("leadership", new LeadershipRequest(memberId, isImmediate ? Boolean.TRUE : null))
+    /** Like {@link #handOver(Long)}. An immediate handover waits for no checkpoint, and a forced one for no long transaction. */
+    public long handOver(@Nullable Long memberId, boolean isImmediate, boolean isForced) {
+        return post(
+                        "leadership",
+                        new LeadershipRequest(
+                                memberId, isImmediate ? Boolean.TRUE : null, isForced ? Boolean.TRUE : null))
                 .path("leader")
                 .asLong();
+    }
+
+    /** The sessions of all nodes. */
+    public SessionList sessions() {
+        return bind(get("sessions"), SessionList.class);
     }
 
     /** Makes the node end its client sessions and refuse new ones, or accept clients again. */

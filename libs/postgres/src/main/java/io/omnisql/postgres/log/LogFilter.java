@@ -68,7 +68,8 @@ public record LogFilter(
     private static boolean isRoutine(LogMessage message) {
         return ROUTINE.matcher(message.text()).matches()
                 || WrongGroup.matches(message.header().state(), message.text())
-                || isRefusedCopy(message);
+                || isRefusedCopy(message)
+                || isEndOfCount(message);
     }
 
     /** A driver may keep a statement whose table is gone. A client that chooses this name can hide only errors of its own preparations. */
@@ -77,6 +78,12 @@ public record LogFilter(
         return header.value('a').equals(OwnStatements.COPYING)
                 && PREPARATIONS.contains(header.value('i'))
                 && isOrdinary(message);
+    }
+
+    /** The node counts a session's advisory locks by releasing them until that fails. */
+    private static boolean isEndOfCount(LogMessage message) {
+        return message.header().value('a').equals(OwnStatements.COPYING)
+                && message.text().startsWith("you don't own a lock of type ");
     }
 
     private static String marked(String text) {

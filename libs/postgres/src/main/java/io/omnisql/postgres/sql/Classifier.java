@@ -291,7 +291,11 @@ public final class Classifier {
             case "trigger", "view", "rule", "policy" -> mark(Trait.DEFINES_CODE, DEFINITIONS.contains(head(0)));
             case "only" -> mark(Trait.READ_ONLY, previous.equals("read"));
             case "write" -> mark(Trait.NEEDS_PRIMARY, previous.equals("read"));
-            case "serializable" -> mark(Trait.NEEDS_PRIMARY, previous.equals("level"));
+            case "serializable" -> {
+                mark(Trait.NEEDS_PRIMARY, previous.equals("level"));
+                mark(Trait.SNAPSHOT, previous.equals("level"));
+            }
+            case "repeatable" -> mark(Trait.SNAPSHOT, previous.equals("level"));
             case "pg_prepared_xacts" -> traits.add(Trait.NEEDS_PRIMARY);
             case "chain" -> mark(Trait.CHAIN, previous.equals("and"));
             case "atomic" -> bodyDepth += previous.equals("begin") && head(0).equals("create") ? 1 : 0;

@@ -5,7 +5,7 @@ public final class OwnStatements {
     /** It ends the text, because PostgreSQL 18 drops a comment before a statement. */
     public static final String MARK = "/* omnisql */";
 
-    /** The application_name while a node prepares a session's statements at another backend. */
+    /** The application_name while a node prepares a session's statements at another backend, or counts its locks. */
     public static final String COPYING = "omnisql:copy";
 
     private OwnStatements() {}

@@ -8,7 +8,7 @@ import java.util.Locale;
  * @param object the function or relation that has the code, in ASCII; empty if there is none
  */
 public record Pin(Reason reason, String object) {
-    /** The kinds of state that the node cannot copy. */
+    /** The kinds of state that tie a session to its backend. A session with several shows the first. */
     public enum Reason {
         /** A setting was changed whose name the node cannot read. PostgreSQL has no list of custom settings. */
         COMPUTED_SETTING,
@@ -20,8 +20,14 @@ public record Pin(Reason reason, String object) {
         UNREAD_CODE,
         /** A write may have stored the id of the session's process, which no other backend has. */
         PROCESS_ID,
-        /** The session has temporary objects or slots, subscriptions, held cursors or session locks. */
-        RESOURCES
+        /** The session has temporary tables, functions, types or replication slots. */
+        TEMPORARY_OBJECTS,
+        /** It has cursors WITH HOLD. */
+        HELD_CURSORS,
+        /** It has advisory locks that outlast their transaction. */
+        ADVISORY_LOCKS,
+        /** It listens on a channel. */
+        LISTENER
     }
 
     /** A pin that belongs to no stored object. */

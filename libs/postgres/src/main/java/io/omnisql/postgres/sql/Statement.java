@@ -75,6 +75,16 @@ public record Statement(
     private static final Set<String> MAY_INSERT_NOTHING =
             Set.of("nothing", "select", "merge", "limit", "offset", "fetch", "except", "intersect");
 
+    private static final Set<String> FRESH_VALUES_AND_SNAPSHOTS = Set.of(
+            "returning",
+            "nextval",
+            "now",
+            "current_timestamp",
+            "clock_timestamp",
+            "random",
+            "gen_random_uuid",
+            "declare");
+
     /** What a statement does. */
     public enum Kind {
         /** A query. Its functions may still write. */
@@ -161,6 +171,8 @@ public record Statement(
         READ_ONLY,
         /** It asks for READ WRITE or SERIALIZABLE, or for pg_prepared_xacts, which is empty on a standby. */
         NEEDS_PRIMARY,
+        /** It asks for an isolation level that keeps its snapshot. */
+        SNAPSHOT,
         /** AND CHAIN. */
         CHAIN,
         /** PREPARE TRANSACTION. */
@@ -228,6 +240,11 @@ public record Statement(
                 && words.has("insert")
                 && words.has("values")
                 && MAY_INSERT_NOTHING.stream().noneMatch(words::has);
+    }
+
+    /** A guess whether a second run would show other values, or take another snapshot for later statements. Nothing may rely on it. */
+    public boolean mayRunDifferently() {
+        return has(Trait.SNAPSHOT) || FRESH_VALUES_AND_SNAPSHOTS.stream().anyMatch(names.words::has);
     }
 
     /** Whether it is a query that behaves the same inside and outside a block, and whose answer is its rows. */

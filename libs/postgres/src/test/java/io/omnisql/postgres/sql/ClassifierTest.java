@@ -53,7 +53,7 @@ class ClassifierTest {
             COPY (DELETE FROM t RETURNING a) TO STDOUT                   | OTHER          |
             DECLARE c CURSOR WITH HOLD FOR TABLE t                       | READ           | RESOURCES
             START TRANSACTION READ ONLY                                  | BEGIN          | READ_ONLY
-            BEGIN ISOLATION LEVEL SERIALIZABLE                           | BEGIN          | NEEDS_PRIMARY
+            BEGIN ISOLATION LEVEL SERIALIZABLE                           | BEGIN          | NEEDS_PRIMARY SNAPSHOT
             END AND CHAIN                                                | COMMIT         | CHAIN
             COMMIT AND NO CHAIN                                          | COMMIT         |
             PREPARE TRANSACTION 'as'                                     | COMMIT         | TWO_PHASE

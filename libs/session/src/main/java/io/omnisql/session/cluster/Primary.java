@@ -44,6 +44,9 @@ public interface Primary {
     /** A {@link #barrier} after which no later primary assigns a transaction id that was assigned before the call. It uses up one id. */
     CompletionStage<Void> barrierWithIds();
 
+    /** A {@link #barrier} that also logs that this backend has lost its locks, for the {@link Replication#terms} of all nodes. */
+    CompletionStage<Void> barrierWithDrop(int processId);
+
     /** How far this primary's WAL is decided, also within a record. It changes only while a majority answers. */
     long decidedPosition();
 

@@ -6,6 +6,7 @@ import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.session.grace.TermHistory;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;
 import java.time.Instant;
@@ -98,6 +99,11 @@ public interface Replication {
 
     /** Starts to watch this node's log for the outcome of a write. Call it before the write is sent to the primary of this term. */
     WatchedWrite watch(Term term);
+
+    /** What this node's log says about the present term and the one before. Only a node that can lead needs that. */
+    default TermHistory terms() {
+        return new TermHistory();
+    }
 
     /** The members' servers at which this node's sessions read; null unless it is a gateway. */
     default @Nullable ReadServers readServers() {

@@ -12,6 +12,8 @@ import io.omnisql.session.state.SessionState;
 import io.omnisql.session.state.Targets;
 import io.omnisql.session.wire.Link;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The answers on their way to the client. While a request can be repeated elsewhere, the start of its answer is held back. Drivers tell
@@ -29,6 +31,9 @@ public final class ClientOutput {
     private final Replication replication;
     private final Keepalives keepalives;
     private final Outbox out = new Outbox();
+    /** Those among the bytes that are not written yet. */
+    private final List<Buffer> notifications = new ArrayList<>();
+
     private boolean isHolding;
     private boolean hasDelivered;
     private boolean isWithinMessage;
@@ -73,6 +78,16 @@ public final class ClientOutput {
     public void pass(Frames frame) {
         frame.passTo(out);
         isWithinMessage = !frame.isLast();
+    }
+
+    /** Adds a notification. It belongs to no answer, so it neither keeps a request from being repeated nor is dropped with one. */
+    public void notification(Frames frame) {
+        if (out.size() == 0) {
+            client.write(frame.bytes());
+        } else {
+            pass(frame);
+            notifications.add(frame.bytes());
+        }
     }
 
     /** Adds a notice. It may report progress, so it can overtake the held messages of its own statement. */
@@ -163,6 +178,7 @@ public final class ClientOutput {
             hasDelivered = true;
             state.confirm();
             out.flush(client::write);
+            notifications.clear();
         }
     }
 
@@ -175,6 +191,8 @@ public final class ClientOutput {
     /** Drops the answer, of which the client has got nothing. */
     void discard() {
         out.clear();
+        notifications.forEach(client::write);
+        notifications.clear();
         isWithinMessage = false;
     }
 

@@ -1,5 +1,6 @@
 package io.omnisql.session.execution;
 
+import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Outbox;
@@ -8,6 +9,7 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.server.CrashReport;
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Pin;
+import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.session.cluster.ReadGrant;
 import io.omnisql.session.cluster.Replication;
@@ -68,8 +70,8 @@ public final class Execution {
     /** The node prepares a statement that the request uses, which may wait for a lock. */
     private record Defining(Target target) implements Phase {}
 
-    /** The node runs the earlier requests of the block again. */
-    private record Replaying(BlockReplay replay) implements Phase {}
+    /** The session takes up again what it had at a lost backend. */
+    private record Reclaiming(Reclaim reclaim) implements Phase {}
 
     /** The request runs. It takes its next part when {@code admission} has completed. */
     private record Running(Exchange exchange, Future<?> admission) implements Phase {}
@@ -164,7 +166,10 @@ public final class Execution {
                 state.moveBlocks(pin);
                 perform(next);
             }
-            case Step.ReplayBlock replay -> replay(replay);
+            case Step.ReclaimHoldings() ->
+                reclaim(null, List.of(), state.settings().timeout());
+            case Step.ReplayBlock(ClientSettings recorded, Duration timeout, boolean includesRequest) ->
+                reclaim(recorded, includesRequest ? request.executed() : List.of(), timeout);
             case Step.Prepare prepare -> prepare(prepare);
             case Step.OpenFailedBlock(Plan.Run plan) -> openFailedBlock(plan, preparation.target());
             case Step.Send(Plan.Run plan) ->
@@ -192,22 +197,16 @@ public final class Execution {
 
     // ---- before the request runs
 
-    private void replay(Step.ReplayBlock step) {
-        var replay = new BlockReplay(
-                parts.preparation,
-                parts.facts,
-                step.recorded(),
-                step.includesRequest() ? request.executed() : List.of(),
-                report.arrivalNanos());
-        await(new Replaying(replay), replay.run(step.timeout()), replayed -> {
-            report.listener().replayed(replayed.result() instanceof BlockReplay.Continued);
-            if (replay.excludesForeignWrites()) {
+    private void reclaim(@Nullable ClientSettings recorded, List<Statement> interrupted, Duration timeout) {
+        var reclaim = new Reclaim(parts, recorded, interrupted, report::arrivalNanos);
+        await(new Reclaiming(reclaim), reclaim.run(timeout), result -> {
+            if (reclaim.excludesForeignWrites()) {
                 machine.excludeForeignWrites();
             }
-            switch (replayed.result()) {
-                case BlockReplay.Continued(Target target) -> transaction = new Transaction.Block(target, 'T');
-                case BlockReplay.Abandoned() -> journal.clear();
-                case BlockReplay.Fatal(SqlError error) -> owner.end(error);
+            switch (result.result()) {
+                case Reclaim.Continued continued -> transaction = new Transaction.Block(continued.target(), 'T');
+                case Reclaim.WithoutBlock() -> {}
+                case Reclaim.Fatal(SqlError error) -> owner.end(machine.errorFor(error));
             }
             perform(new Step.Repeat());
         });
@@ -657,10 +656,10 @@ public final class Execution {
             case Running running -> running.exchange.target();
             case Calling calling -> calling.keyed;
             case Defining defining -> defining.target;
-            case Preparing _, Replaying _, Ended _ -> null;
+            case Preparing _, Reclaiming _, Ended _ -> null;
         };
-        if (phase instanceof Replaying(BlockReplay replay)) {
-            replay.stop();
+        if (phase instanceof Reclaiming(Reclaim reclaim)) {
+            reclaim.stop();
         } else if (preparation.waitsForCluster()) {
             dispatch();
         } else if (target != null) {
@@ -680,9 +679,25 @@ public final class Execution {
         return !(transaction instanceof Transaction.None) || output.hasDelivered();
     }
 
+    /** Whether the loss of the primary would cost the request nothing that is worth waiting for. */
+    public boolean canOutlastLeader() {
+        return switch (phase) {
+            case Running(Exchange running, Future<?> _) -> machine.canOutlastLeader(running.shown());
+            case Calling calling -> calling.keyed != null || exchange == null;
+            case Preparing _, Defining _, Reclaiming _, Ended _ -> true;
+        };
+    }
+
+    /** The transaction in which the request has begun. */
+    public Transaction transaction() {
+        return transaction;
+    }
+
     /** A term, the primary or the standby has changed. */
     public void clusterChanged() {
-        if (preparation.waitsForServer()) {
+        if (phase instanceof Reclaiming(Reclaim reclaim)) {
+            reclaim.clusterChanged();
+        } else if (preparation.waitsForServer()) {
             dispatch();
         }
     }
@@ -715,7 +730,7 @@ public final class Execution {
         return switch (phase) {
             case Running _ -> machine.mustRunOn(output.hasDelivered());
             case Calling calling when calling.keyed != null -> true;
-            case Preparing _, Calling _, Defining _, Replaying _ -> machine.mustStart();
+            case Preparing _, Calling _, Defining _, Reclaiming _ -> machine.mustStart();
             case Ended _ -> false;
         };
     }
@@ -733,8 +748,8 @@ public final class Execution {
     public void close() {
         Phase last = phase;
         phase = new Ended();
-        if (last instanceof Replaying(BlockReplay replay)) {
-            replay.stop();
+        if (last instanceof Reclaiming(Reclaim reclaim)) {
+            reclaim.stop();
         }
         if (statementTimer != NO_TIMER) {
             owner.cancelTimer(statementTimer);

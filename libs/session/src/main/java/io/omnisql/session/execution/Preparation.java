@@ -25,6 +25,7 @@ import io.omnisql.session.server.Target.Loss;
 import io.omnisql.session.sharing.Borrower;
 import io.omnisql.session.state.ReadPlacement;
 import io.omnisql.session.state.SessionState;
+import io.omnisql.session.state.Stake;
 import io.omnisql.session.state.Targets;
 import io.omnisql.session.wire.Stages;
 import io.vertx.core.AsyncResult;
@@ -212,9 +213,12 @@ final class Preparation {
 
     private void open(Plan.Run run) {
         Target target = targets.get(run.site());
-        if (target == null) {
+        Stake stake = state.stake();
+        if (stake.lacksHoldings() && !stake.isReclaiming()) {
+            attempt.complete(new Retry());
+        } else if (target == null) {
             var left = Duration.ofNanos(deadlineNanos(run.settings()) - System.nanoTime());
-            Future<?> opening = borrower.open(run.site(), left, Target.callLimit(run.settings()));
+            Future<?> opening = borrower.open(run.site(), left, Target.callLimit(run.settings()), stake.isReclaiming());
             await(borrower.isWaiting() ? Wait.BACKEND : Wait.CALL, opening, opened -> {
                 if (opened.succeeded()) {
                     open(run);

@@ -1,5 +1,6 @@
 package io.omnisql.session.execution;
 
+import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.session.replay.BlockJournal;
@@ -7,7 +8,9 @@ import io.omnisql.session.request.Request;
 import io.omnisql.session.sharing.Borrower;
 import io.omnisql.session.state.SessionState;
 import io.omnisql.session.state.Targets;
+import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +31,14 @@ public final class RequestRunner {
      * The client of the session.
      *
      * @param settingNames those of its startup message
+     * @param avoidsLeader whether the session must not begin anything at the primary now
      * @param signals null for a client within this process, which also waits for each answer
      */
-    public record Client(ClientOutput output, Set<String> settingNames, LoginSignal.@Nullable Sender signals) {}
+    public record Client(
+            ClientOutput output,
+            Set<String> settingNames,
+            LoginSignal.@Nullable Sender signals,
+            BooleanSupplier avoidsLeader) {}
 
     /** @param memory the session's account, which pays for the journal of its block */
     public RequestRunner(
@@ -42,7 +50,7 @@ public final class RequestRunner {
             Borrower borrower,
             MemoryBudget.Account memory) {
         var journal = new BlockJournal(state.statements(), memory);
-        var facts = new SessionFacts(state, targets.placement(), journal, client.signals == null);
+        var facts = new SessionFacts(state, targets.placement(), journal, client.signals == null, client.avoidsLeader);
         var blockWatch = new BlockWatch(node.replication);
         var preparation = new Preparation.Parts(owner, state, targets, borrower, node.replication, node.view);
         this.parts = new Execution.Parts(owner, node, client, facts, targets, blockWatch, preparation);
@@ -52,6 +60,22 @@ public final class RequestRunner {
     /** The caller must {@link Execution#dispatch} it. */
     public Execution execution(Request request, Transaction transaction, long arrivalNanos) {
         return new Execution(parts, request, transaction, arrivalNanos);
+    }
+
+    /** Whether the open block is recorded, and must be replayed within the grace period if its backend is lost. */
+    public boolean hasBlockToClaim() {
+        return parts.facts().blockIsDue();
+    }
+
+    /** A guess whether the open block would continue at the next primary. */
+    public boolean hasReplayableBlock() {
+        return parts.facts().blockIsLikelyToContinue();
+    }
+
+    /** For a session that has lost its backend between two requests. */
+    public Reclaim reclaim(boolean withBlock) {
+        ClientSettings recorded = withBlock ? parts.facts().journal().settings() : null;
+        return new Reclaim(parts, recorded, List.of(), System::nanoTime);
     }
 
     /** For plain requests. */

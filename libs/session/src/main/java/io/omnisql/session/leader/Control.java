@@ -4,7 +4,9 @@ import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.ProtocolViolation;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.session.grace.Claim;
 import io.omnisql.session.plan.Guards;
+import io.omnisql.session.plan.Guards.Sequel;
 import io.omnisql.session.plan.Plan;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -49,7 +51,7 @@ public sealed interface Control {
     record CancelSession(CancelKey key) implements Control {}
 
     /**
-     * Client's node to leader's node, before a client's request or a later part of it. Release 0.2.0 ignores {@link Guards#mayBeStale}.
+     * Client's node to leader's node, before a client's request or a later part of it. Release 0.2.0 ignores {@link Guards#mayBeStale} and the sequel.
      *
      * @param timeout how long the request may wait for a majority
      * @param watch what the request's transaction logs; null for nothing
@@ -96,8 +98,22 @@ public sealed interface Control {
      *
      * @param index an applied index that covers all that the request has written or read
      * @param catalogVersion that of the primary after the request
+     * @param takesClaims false for release 0.2.0, which logs no drops and knows none of the next four messages
+     * @param awaitsSurvey whether {@link Surveyed} must follow
      */
-    record Applied(long index, long catalogVersion) implements Control {}
+    record Applied(long index, long catalogVersion, boolean takesClaims, boolean awaitsSurvey) implements Control {}
+
+    /** Client's node to leader's node, between transactions: it knows the session's state, so a handover need not wait for it any longer. */
+    record Surveyed(boolean listens) implements Control {}
+
+    /** Leader's node to a listener's node, between requests: the notifications of all commits up to this index have preceded this message. */
+    record Heard(long index) implements Control {}
+
+    /** Client's node to leader's node: the following requests take up what the session had. The session is lost if the leader refuses that. */
+    record Reclaim(Claim claim) implements Control {}
+
+    /** Client's node to leader's node: the session has all of that again. It is lost if the grace period is over. */
+    record Reclaimed() implements Control {}
 
     /**
      * Leader's node to client's node, last message: the session is lost.
@@ -106,7 +122,16 @@ public sealed interface Control {
      * @param isStalled whether the reason is that the request has waited too long for a majority
      * @param answer the answer of a watched write that does not log it, in case it has committed; otherwise empty
      */
-    record Lost(boolean hadNoEffect, boolean isStalled, Buffer answer) implements Control {}
+    record Lost(boolean hadNoEffect, boolean isStalled, Parting parting, Buffer answer) implements Control {}
+
+    /** What the leader vouches for when it ends a session. */
+    enum Parting {
+        NOTHING,
+        /** The backend has kept its locks to the end of the term. */
+        KEPT,
+        /** That, and it has not begun a further request. */
+        KEPT_IDLE
+    }
 
     /**
      * A server's node to a pool, first message: the backend has a place. Like the next two, it goes only to a pool that has sent a ticket.
@@ -122,7 +147,7 @@ public sealed interface Control {
     record Full() implements Control {}
 
     /** A server's node to a pool, between any two messages: a request of another pool has waited this long for a place. */
-    record Claim(Duration waited) implements Control {}
+    record PlaceWanted(Duration waited) implements Control {}
 
     /** The message as bytes. */
     default Buffer encode() {
@@ -142,15 +167,29 @@ public sealed interface Control {
                         out.appendByte((byte) 'A').appendLong(index).appendLong(version);
                     case CancelSession(CancelKey key) -> key.appendTo(out.appendByte((byte) 'c'));
                     case Start start -> append(out.appendByte((byte) 's'), start);
-                    // Release 0.2.0 watches a COMMIT only after the last byte.
-                    case Applied(long index, long version) ->
+                    // Release 0.2.0 watches a COMMIT only if the byte after the version is there.
+                    case Applied(long index, long version, boolean takesClaims, boolean awaitsSurvey) ->
                         out.appendByte((byte) 'a')
                                 .appendLong(index)
                                 .appendLong(version)
-                                .appendByte((byte) 1);
-                    case Lost(boolean hadNoEffect, boolean isStalled, Buffer answer) ->
+                                .appendByte((byte) 1)
+                                .appendByte(bits(takesClaims, awaitsSurvey));
+                    case Surveyed(boolean listens) -> out.appendByte((byte) 'u').appendByte(bits(listens));
+                    case Heard(long index) -> out.appendByte((byte) 'h').appendLong(index);
+                    case Reclaim(var claim) ->
+                        out.appendByte((byte) 'r')
+                                .appendLong(claim.term())
+                                .appendLong(claim.aliveIndex())
+                                .appendLong(claim.heardIndex())
+                                .appendInt(claim.processId());
+                    case Reclaimed() -> out.appendByte((byte) 'R');
+                    case Lost(boolean hadNoEffect, boolean isStalled, Parting parting, Buffer answer) ->
                         out.appendByte((byte) 'l')
-                                .appendByte(bits(hadNoEffect, isStalled))
+                                .appendByte(bits(
+                                        hadNoEffect,
+                                        isStalled,
+                                        parting != Parting.NOTHING,
+                                        parting == Parting.KEPT_IDLE))
                                 .appendBuffer(answer);
                     case Admitted(boolean mayShare, boolean isReserved, long defaults, long version) ->
                         out.appendByte((byte) 'p')
@@ -158,7 +197,8 @@ public sealed interface Control {
                                 .appendLong(defaults)
                                 .appendLong(version);
                     case Full() -> out.appendByte((byte) 'f');
-                    case Claim(Duration waited) -> out.appendByte((byte) 'w').appendLong(waited.toMillis());
+                    case PlaceWanted(Duration waited) ->
+                        out.appendByte((byte) 'w').appendLong(waited.toMillis());
                 });
     }
 
@@ -178,13 +218,33 @@ public sealed interface Control {
             case 'A' -> new Replayed(in.getLong(at), in.getLong(at + Long.BYTES));
             case 'c' -> new CancelSession(CancelKey.at(in, at));
             case 's' -> start(in, at);
-            case 'a' -> new Applied(in.getLong(at), in.getLong(at + Long.BYTES));
-            case 'l' -> new Lost(bit(in, 0), bit(in, 1), in.getBuffer(at + 1, in.length()));
+            case 'a' -> applied(in, at);
+            case 'u' -> new Surveyed(bit(in, 0));
+            case 'h' -> new Heard(in.getLong(at));
+            case 'r' ->
+                new Reclaim(new Claim(
+                        in.getLong(at),
+                        in.getInt(at + 3 * Long.BYTES),
+                        in.getLong(at + Long.BYTES),
+                        in.getLong(at + 2 * Long.BYTES)));
+            case 'R' -> new Reclaimed();
+            case 'l' ->
+                new Lost(
+                        bit(in, 0),
+                        bit(in, 1),
+                        bit(in, 3) ? Parting.KEPT_IDLE : bit(in, 2) ? Parting.KEPT : Parting.NOTHING,
+                        in.getBuffer(at + 1, in.length()));
             case 'p' -> new Admitted(bit(in, 0), bit(in, 1), in.getLong(at + 1), in.getLong(at + 1 + Long.BYTES));
             case 'f' -> new Full();
-            case 'w' -> new Claim(Duration.ofMillis(in.getLong(at)));
+            case 'w' -> new PlaceWanted(Duration.ofMillis(in.getLong(at)));
             default -> throw new ProtocolViolation("unknown control message from the other node");
         };
+    }
+
+    private static Applied applied(Buffer in, int at) {
+        int bitsAt = at + 2 * Long.BYTES + 1;
+        int bits = bitsAt < in.length() ? in.getByte(bitsAt) : 0;
+        return new Applied(in.getLong(at), in.getLong(at + Long.BYTES), (bits & 1) != 0, (bits & 2) != 0);
     }
 
     private static Buffer append(Buffer out, UUID run) {
@@ -212,9 +272,12 @@ public sealed interface Control {
                 .appendLong(start.timeout.toMillis())
                 .appendString(watch == null ? "" : watch.id);
         // After the id, release 0.2.0 reads only the last byte.
-        return isInBlock || guards.mayBeStale()
+        return isInBlock || guards.mayBeStale() || guards.sequel() != Sequel.COMMIT
                 ? out.appendByte((byte) 0)
-                        .appendByte(bits(guards.mayBeStale()))
+                        .appendByte(bits(
+                                guards.mayBeStale(),
+                                guards.sequel() == Sequel.NOTHING,
+                                guards.sequel() == Sequel.SURVEY))
                         .appendByte(bits(kind == Watch.Kind.INSERT_IN_BLOCK))
                 : out;
     }
@@ -223,6 +286,7 @@ public sealed interface Control {
         int idAt = at + 1 + Long.BYTES;
         String id = Messages.text(in, idAt);
         int furtherBitsAt = idAt + id.length() + 1;
+        int further = furtherBitsAt < in.length() - 1 ? in.getByte(furtherBitsAt) : 0;
         var guards = new Guards(
                 bit(in, 0),
                 bit(in, 1),
@@ -230,7 +294,8 @@ public sealed interface Control {
                 bit(in, 1) && !bit(in, 3),
                 bit(in, 4),
                 bit(in, 5),
-                furtherBitsAt < in.length() - 1 && (in.getByte(furtherBitsAt) & 1) != 0);
+                (further & 1) != 0,
+                (further & 4) != 0 ? Sequel.SURVEY : (further & 2) != 0 ? Sequel.NOTHING : Sequel.COMMIT);
         return new Start(guards, Duration.ofMillis(in.getLong(at + 1)), watch(in, id));
     }
 

@@ -2,12 +2,14 @@ package io.omnisql.session.leader;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the open transactions of one primary, and admits no new ones during a pause. That of a planned handover never ends. Thread-safe. */
 final class Handover {
     private CompletableFuture<Void> quiet = CompletableFuture.completedFuture(null);
     private CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
     private int open;
+    private volatile @Nullable CompletableFuture<Void> dismissal;
 
     /** Counts a new transaction. Returns false if it must wait for {@link #resumed}. */
     synchronized boolean enter() {
@@ -27,6 +29,19 @@ final class Handover {
         if (open == 0) {
             quiet.complete(null);
         }
+    }
+
+    /** No session begins from now on, and no backend ends before the caller has completed the result. */
+    synchronized CompletableFuture<Void> dismiss() {
+        var allSilent = new CompletableFuture<Void>();
+        dismissal = allSilent;
+        return allSilent;
+    }
+
+    /** The result of {@link #dismiss}; null before that. */
+    @Nullable
+    CompletableFuture<Void> dismissal() {
+        return dismissal;
     }
 
     /** Begins a pause that lasts until {@code end}. Completes when no transaction is open. */

@@ -12,6 +12,7 @@ import io.omnisql.session.cluster.FailureCauses;
 import io.omnisql.session.cluster.Primary;
 import io.omnisql.session.cluster.ReadGrant;
 import io.omnisql.session.cluster.ReadRequest;
+import io.omnisql.session.grace.Claim;
 import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.session.plan.Guards;
 import io.omnisql.session.request.Errors;
@@ -23,6 +24,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -43,6 +46,8 @@ final class PrimaryLink implements Link {
     /** The messages that can contain a value: rows, the data of COPY, the result of a function, notices and errors. */
     private static final String WITH_VALUES = "DdVNE";
 
+    private static final Duration DROP_WAIT_MAX = Duration.ofSeconds(2);
+
     /** A confirmation may take this long on a busy, healthy cluster. Giving it up costs the client its transaction. */
     private static final Duration CONFIRMATION_WAIT_MIN = Duration.ofSeconds(1);
 
@@ -61,7 +66,11 @@ final class PrimaryLink implements Link {
     private final Outbox toPostgres = new Outbox();
     private final Outbox toClient = new Outbox();
     private final CommitMark mark = new CommitMark(toPostgres);
+    private final NotificationFlush flush = new NotificationFlush(toPostgres, toClient);
     private @Nullable Listener listener;
+
+    /** The start of a request that waits for its admission. */
+    private Control.@Nullable Start waiting;
 
     /** The client's request from its start until its ReadyForQuery has left. */
     private @Nullable Running running;
@@ -74,9 +83,19 @@ final class PrimaryLink implements Link {
     private int processId;
 
     private State state = State.OPEN;
+    private Standing standing = Standing.ORDINARY;
 
-    /** Completes at the end of the open transaction; null between transactions. */
-    private volatile @Nullable CompletableFuture<Void> transaction;
+    /** Completes when the log shows that the backend has lost its locks; null while the session may claim them. */
+    private @Nullable CompletableFuture<Void> drop;
+
+    /** The index of the last {@link Control.Heard}; {@link Claim#END} if the session does not listen. */
+    private volatile long heardIndex = Claim.END;
+
+    /** Null between transactions. */
+    private volatile @Nullable OpenTransaction transaction;
+
+    /** The status of the last ReadyForQuery. */
+    private char lastStatus = 'I';
 
     private boolean isPaused;
     private boolean isWithinAnswer;
@@ -89,6 +108,24 @@ final class PrimaryLink implements Link {
         /** The link is lost, and only reads the answer of a write that may commit. */
         CLOSING,
         CLOSED
+    }
+
+    /** Where the session is in a change of the leader. */
+    private enum Standing {
+        /** It takes up what it had in the former term, and so passes during the grace period. */
+        RECLAIMING,
+        ORDINARY,
+        /** Its {@link Dismissal} has begun, and the backend gets no more requests. */
+        FROZEN,
+        /** The client gets no more answers either. */
+        MUTED
+    }
+
+    /** A transaction that a handover counts. It lasts until the client's node has surveyed the session, if that is due. */
+    record OpenTransaction(int processId, long beginNanos, CompletableFuture<Void> ended) {
+        Duration age() {
+            return Duration.ofNanos(System.nanoTime() - beginNanos);
+        }
     }
 
     private static final class Running {
@@ -105,6 +142,8 @@ final class PrimaryLink implements Link {
         /** Whether it has an error that a later leader might not raise. No commit follows that would show this one to be current. */
         private boolean hasUnconfirmedError;
 
+        private boolean mayCommit;
+        private boolean isSurveyed;
         private boolean hasReachedPostgres;
         private @Nullable WatchedCommit watched;
         /** The status of its ReadyForQuery; 0 until that has arrived. */
@@ -147,7 +186,7 @@ final class PrimaryLink implements Link {
 
     @Override
     public boolean isFull() {
-        return state != State.CLOSED && (!admission.isComplete() || postgres.isFull());
+        return state != State.CLOSED && (!admission.isComplete() || isFrozen() || postgres.isFull());
     }
 
     @Override
@@ -173,8 +212,8 @@ final class PrimaryLink implements Link {
             state = State.CLOSED;
             listener = null;
             stall.close();
-            postgres.close();
-            visit.end();
+            flush.close();
+            closeBackend();
             if (running != null && running.commitsAsynchronously) {
                 running.commitsAsynchronously = false;
                 tenure.commits().abandon(processId, tenure::isCurrent);
@@ -184,25 +223,122 @@ final class PrimaryLink implements Link {
         }
     }
 
+    /** Its locks must stay until the log has its drop, or no other link can show them to be free. Without a majority nothing commits. */
+    private void closeBackend() {
+        CompletableFuture<Void> dismissal = tenure.handover().dismissal();
+        CompletableFuture<Void> harmless = standing == Standing.MUTED && dismissal != null ? dismissal : logDrop();
+        Runnable end = () -> {
+            postgres.close();
+            visit.end();
+        };
+        if (harmless.isDone()) {
+            end.run();
+        } else {
+            postgres.setPaused(true);
+            var _ = Stages.within(
+                            loop, DROP_WAIT_MAX, Stages.onLoop(loop, harmless).map(true), false)
+                    .onComplete(_ -> end.run());
+        }
+    }
+
+    private CompletableFuture<Void> logDrop() {
+        if (drop == null && processId != 0 && !backendEnd.isWanted()) {
+            drop = tenure.drops().add(processId);
+        }
+        return drop == null ? CompletableFuture.completedFuture(null) : drop;
+    }
+
     /** The term has ended. Any thread. */
     void termEnded() {
         loop.runOnContext(ignored -> lose(false));
     }
 
-    /** Completes when the transaction that is open now, if any, has ended. Any thread. */
-    CompletableFuture<Void> transactionEnded() {
-        return Objects.requireNonNullElseGet(transaction, () -> CompletableFuture.completedFuture(null));
+    /** The grace period is over. Any thread. */
+    void graceEnded() {
+        var _ = onLoop(() -> {
+            if (standing == Standing.RECLAIMING) {
+                lose(false);
+            }
+        });
+    }
+
+    /** Whether the {@link Dismissal} of its term has begun without it. */
+    boolean isLate() {
+        return tenure.handover().dismissal() != null;
+    }
+
+    /** The one that is open now. Any thread. */
+    Optional<OpenTransaction> openTransaction() {
+        return Optional.ofNullable(transaction);
+    }
+
+    /** Whether it listens, and is not known to have heard the commit with this index. Any thread. */
+    boolean mayMiss(long commitIndex) {
+        return heardIndex < commitIndex;
+    }
+
+    /** Lets a listener that is idle take its notifications. Any thread. */
+    CompletableFuture<Void> flushNotifications(long index) {
+        var done = new CompletableFuture<Void>();
+        loop.runOnContext(_ -> {
+            if (state == State.OPEN && heardIndex != Claim.END && transaction == null && drop == null) {
+                heardIndex = Math.min(index, Claim.END - 1);
+                flush.begin(index, done);
+                toPostgres.flush(postgres::write);
+            } else {
+                done.complete(null);
+            }
+        });
+        return done;
+    }
+
+    /** Sends the backend nothing more. Returns its process id if it runs a request that may commit by itself. Any thread. */
+    CompletableFuture<OptionalInt> freeze() {
+        return onLoop(() -> standing = Standing.FROZEN)
+                .thenApplyAsync(
+                        _ -> state != State.CLOSED && running != null && running.mayCommit && running.hasReachedPostgres
+                                ? OptionalInt.of(processId)
+                                : OptionalInt.empty(),
+                        this::execute);
+    }
+
+    /** Its request is about to be cancelled, which also ends an open block. The client must not see that. Any thread. */
+    CompletableFuture<Void> mute() {
+        return onLoop(() -> {
+            standing = Standing.MUTED;
+            if (lastStatus != 'I') {
+                var _ = logDrop();
+            }
+        });
+    }
+
+    /** The session must claim nothing. Any thread. */
+    void forfeit() {
+        var _ = onLoop(this::logDrop);
+    }
+
+    /** Ends the session at the end of its term. Any thread. */
+    CompletableFuture<Void> dismiss(boolean keepsLocks) {
+        return onLoop(() -> {
+            standing = Standing.MUTED;
+            Control.Parting kept = transaction == null ? Control.Parting.KEPT_IDLE : Control.Parting.KEPT;
+            end(lost(false, keepsLocks && drop == null ? kept : Control.Parting.NOTHING));
+        });
+    }
+
+    private CompletableFuture<Void> onLoop(Runnable task) {
+        return CompletableFuture.runAsync(task, this::execute);
+    }
+
+    private void execute(Runnable task) {
+        loop.runOnContext(_ -> task.run());
     }
 
     private void forward() {
         boolean hasCopyData = false;
-        while (state != State.CLOSED
-                && admission.isComplete()
-                && !mark.isAsking()
-                && mayTakeNext()
-                && requests.next()) {
-            if (requests.type() == Control.TYPE) {
-                start((Control.Start) Control.decode(requests));
+        while (takesRequests() && (waiting != null || requests.next())) {
+            if (waiting != null || requests.type() == Control.TYPE) {
+                control(waiting != null ? waiting : Control.decode(requests));
                 continue;
             }
             hasCopyData |= requests.type() == 'd';
@@ -213,9 +349,62 @@ final class PrimaryLink implements Link {
                 loop.runOnContext(ignored -> end(BackendMessage.fatal(refused.error())));
             }
         }
-        toPostgres.flush(postgres::write);
+        send();
         if (hasCopyData && admission.isComplete()) {
             admitAfter(Stages.onLoop(loop, primary.awaitCapacity()), false);
+        }
+    }
+
+    /** A frozen link does not even commit a watched write. */
+    private void send() {
+        if (!isFrozen()) {
+            toPostgres.flush(postgres::write);
+        }
+    }
+
+    private boolean takesRequests() {
+        return state != State.CLOSED && !isFrozen() && admission.isComplete() && !mark.isAsking() && !flush.isRunning();
+    }
+
+    private boolean isFrozen() {
+        return standing == Standing.FROZEN || standing == Standing.MUTED;
+    }
+
+    private void control(Control message) {
+        switch (message) {
+            case Control.Start start -> {
+                waiting = enterTransaction() ? null : start;
+                if (waiting == null) {
+                    start(start);
+                }
+            }
+            case Control.Surveyed(boolean listens) -> surveyed(listens);
+            case Control.Reclaim(Claim claim) ->
+                continueAs(Standing.RECLAIMING, tenure.grace().admits(claim));
+            case Control.Reclaimed() ->
+                continueAs(
+                        Standing.ORDINARY,
+                        standing == Standing.RECLAIMING && tenure.grace().confirms());
+            default -> throw new IllegalStateException("Unexpected message " + message);
+        }
+    }
+
+    private void surveyed(boolean listens) {
+        heardIndex = !listens ? Claim.END : heardIndex == Claim.END ? -1 : heardIndex;
+        if (listens) {
+            tenure.listeners().watch(tenure);
+        }
+        if (running == null && lastStatus == 'I') {
+            leave(takeTransaction());
+        }
+    }
+
+    private void continueAs(Standing next, boolean isAllowed) {
+        if (isAllowed) {
+            standing = next;
+        } else {
+            admission = Promise.promise().future();
+            loop.runOnContext(_ -> lose(false));
         }
     }
 
@@ -223,6 +412,8 @@ final class PrimaryLink implements Link {
         backendEnd.request(request);
         if (running != null) {
             running.hasReachedPostgres = true;
+        } else {
+            flush.request(request);
         }
         if (running != null && running.watched != null) {
             running.watched.request(request);
@@ -231,17 +422,16 @@ final class PrimaryLink implements Link {
         }
     }
 
-    /** A request outside a transaction waits during a handover or another pause. The node's own short queries have no Start, and pass. */
-    private boolean mayTakeNext() {
-        if (transaction != null || requests.nextSize() == 0 || requests.nextType() != Control.TYPE) {
-            return true;
+    /** A request waits during the grace period, and outside a transaction during a pause. The node's own short queries have no Start, and pass. */
+    private boolean enterTransaction() {
+        if (standing != Standing.RECLAIMING && !tenure.grace().over().isDone()) {
+            admitAfter(Stages.onLoop(loop, tenure.grace().over()), false);
+            return false;
         }
-        while (transaction == null && admission.isComplete()) {
-            if (tenure.handover().enter()) {
-                transaction = new CompletableFuture<>();
-            } else { // In a handover the end of the term closes the link.
-                admitAfter(Stages.onLoop(loop, tenure.handover().resumed()), false);
-            }
+        if (transaction == null && tenure.handover().enter()) {
+            transaction = new OpenTransaction(processId, System.nanoTime(), new CompletableFuture<>());
+        } else if (transaction == null) { // In a handover the end of the term closes the link.
+            admitAfter(Stages.onLoop(loop, tenure.handover().resumed()), false);
         }
         return transaction != null;
     }
@@ -252,6 +442,8 @@ final class PrimaryLink implements Link {
             running = new Running();
         }
         running.timeout = start.timeout();
+        running.mayCommit |= guards.sequel() != Guards.Sequel.NOTHING;
+        running.isSurveyed |= guards.sequel() == Guards.Sequel.SURVEY;
         running.needsBarrier |= guards.needsBarrier();
         running.needsMajority |= guards.needsMajority();
         running.usesSlots |= guards.usesSlots();
@@ -313,7 +505,10 @@ final class PrimaryLink implements Link {
 
     private void takeAnswer(Frames frame) {
         backendEnd.answer(frame);
-        if (mark.take(frame)) {
+        if (BackendMessage.isFatal(frame)) {
+            var _ = logDrop();
+        }
+        if ((running == null && flush.take(frame)) || mark.take(frame)) {
             return;
         }
         if (frame.type() == 'K') {
@@ -351,7 +546,7 @@ final class PrimaryLink implements Link {
             lose(false);
             return;
         }
-        if (state == State.CLOSED || !barrier.isComplete()) {
+        if (state == State.CLOSED || standing == Standing.MUTED || !barrier.isComplete()) {
             return;
         }
         char status = running == null ? 0 : running.status;
@@ -365,7 +560,10 @@ final class PrimaryLink implements Link {
         // If the termination comes from a stop of PostgreSQL, the barrier fails, and the client stays connected.
         boolean needsBarrier =
                 backendEnd.isTerminated() || (running != null && (running.needsBarrier || running.showsIds));
-        boolean isDecided = !needsBarrier && tenure.commits().areDecided() && primary.mayAnswer();
+        boolean isDecided = !needsBarrier
+                && tenure.commits().areDecided()
+                && (running == null || !running.needsMajority || tenure.drops().areDecided())
+                && primary.mayAnswer();
         Future<Void> confirmed = confirmAnswers(isDecided);
         if (isDecided && confirmed.succeeded()) {
             deliver(toClient, status, isCut);
@@ -421,9 +619,14 @@ final class PrimaryLink implements Link {
     }
 
     private void deliver(Outbox out, char status, boolean isCut) {
+        if (standing == Standing.MUTED) {
+            return;
+        }
+        boolean awaitsSurvey = status == 'I' && Objects.requireNonNull(running).isSurveyed;
         if (status != 0) {
+            lastStatus = status;
             long version = tenure.replication().catalogVersion();
-            out.add(new Control.Applied(tenure.replication().appliedIndex(), version).encode());
+            out.add(new Control.Applied(tenure.replication().appliedIndex(), version, true, awaitsSurvey).encode());
             out.add(BackendMessage.ready(status));
             if (Objects.requireNonNull(running).commitsAsynchronously) {
                 tenure.commits().end();
@@ -434,7 +637,7 @@ final class PrimaryLink implements Link {
         }
         isWithinAnswer = isCut;
         delayedBytes = 0;
-        CompletableFuture<Void> ended = status == 'I' ? takeTransaction() : null;
+        OpenTransaction ended = status == 'I' && !awaitsSurvey ? takeTransaction() : null;
         if (listener != null) {
             listener.received(out.take()); // May begin the next transaction.
         }
@@ -442,16 +645,16 @@ final class PrimaryLink implements Link {
         release();
     }
 
-    private @Nullable CompletableFuture<Void> takeTransaction() {
-        CompletableFuture<Void> open = transaction;
+    private @Nullable OpenTransaction takeTransaction() {
+        OpenTransaction open = transaction;
         transaction = null;
         return open;
     }
 
-    private void leave(@Nullable CompletableFuture<Void> ended) {
-        if (ended != null) {
+    private void leave(@Nullable OpenTransaction left) {
+        if (left != null) {
             tenure.handover().leave();
-            ended.complete(null);
+            left.ended.complete(null);
         }
     }
 
@@ -466,15 +669,17 @@ final class PrimaryLink implements Link {
             postgres.setPaused(false);
             return;
         }
+        end(isSuspected ? BackendMessage.fatal(Errors.SUSPECTED) : lost(isStalled, Control.Parting.NOTHING));
+    }
+
+    private Buffer lost(boolean isStalled, Control.Parting parting) {
+        WatchedCommit watched = running == null ? null : running.watched;
         boolean hadNoEffect = running == null
                 || !running.hasReachedPostgres
                 || mark.failure() != null
                 || (watched != null && !watched.mayHaveCommitted());
         Buffer answer = watched == null ? Buffer.buffer(0) : watched.unloggedAnswer();
-        end(
-                isSuspected
-                        ? BackendMessage.fatal(Errors.SUSPECTED)
-                        : new Control.Lost(hadNoEffect, isStalled, answer).encode());
+        return new Control.Lost(hadNoEffect, isStalled, parting, answer).encode();
     }
 
     private void end(Buffer lastMessage) {
@@ -501,7 +706,10 @@ final class PrimaryLink implements Link {
     private final class FromPostgres implements Listener {
         @Override
         public void received(Buffer bytes) {
-            boolean wasAsking = mark.isAsking();
+            if (state == State.CLOSED) {
+                return;
+            }
+            boolean wasAsking = mark.isAsking() || flush.isRunning();
             answers.add(bytes);
             while (answers.next()) {
                 takeAnswer(BackendErrors.explained(answers, processId, causes));
@@ -520,7 +728,7 @@ final class PrimaryLink implements Link {
             } else if (wasAsking) {
                 forward();
             }
-            toPostgres.flush(postgres::write);
+            send();
             release();
             if (heldBytes() >= MemoryBudget.STEP_BYTES) {
                 drained();
@@ -536,6 +744,9 @@ final class PrimaryLink implements Link {
 
         @Override
         public void closed() {
+            if (state != State.CLOSED) {
+                var _ = logDrop();
+            }
             if (backendEnd.closed(tenure.isCurrent(), answers.isLast())) {
                 toClient.add(BackendMessage.fatal(BACKEND_ENDED));
             }

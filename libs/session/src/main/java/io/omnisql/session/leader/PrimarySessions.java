@@ -1,5 +1,7 @@
 package io.omnisql.session.leader;
 
+import io.omnisql.admin.SessionList;
+import io.omnisql.admin.SessionQuery;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.StartupPacket;
@@ -10,19 +12,24 @@ import io.omnisql.session.cluster.Primary;
 import io.omnisql.session.cluster.ReadGrant;
 import io.omnisql.session.cluster.ReadRequest;
 import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.cluster.Term;
 import io.omnisql.session.wire.Link;
 import io.omnisql.session.wire.Sockets;
 import io.omnisql.session.wire.Stages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,14 +42,23 @@ public final class PrimarySessions implements ClientSessions {
     /** The application name of the node's short sessions in a client's database. Those of the superuser are a {@link ChoreVisit}. */
     public static final String CHORE = "omnisql-admin";
 
+    /** The startup parameter of a session that asks for one of the counted backends. */
+    public static final String TICKET = Startup.OWN_PREFIX + "ticket";
+
+    /** The startup parameter of a session that has a claim. It gets its backend before the grace period is over. */
+    public static final String CLAIMANT = Startup.OWN_PREFIX + "claimant";
+
     private static final int CHORES_MAX = 2;
     private static final Duration CONFIRMATION_MAX = Duration.ofSeconds(5);
+
+    private static final Executor THREADS = Thread::startVirtualThread;
 
     private final Semaphore chores = new Semaphore(CHORES_MAX);
     private final Replication replication;
     private final Sockets sockets;
     private final Gate gate;
     private @Nullable Tenure tenure;
+    private final Nodes nodes;
     private volatile boolean isStopped;
 
     /** Decides whether a client's backend may start. */
@@ -56,20 +72,32 @@ public final class PrimarySessions implements ClientSessions {
         Future<Link> open(Context loop, Object server, Buffer startup, Supplier<Future<Link>> connect);
     }
 
+    /** The sessions of all nodes. No method blocks. */
+    public interface Nodes {
+        /** Those that the query concerns, within a few seconds. */
+        CompletionStage<SessionList> sessions(SessionQuery query);
+
+        /** Completes when none has a claim left for this term. */
+        CompletionStage<?> claimsEnded(Term term);
+    }
+
     /** What the sessions of one term share. */
     record Tenure(
             Replication replication,
             Primary primary,
             Handover handover,
             AsynchronousCommits commits,
+            GracePeriod grace,
+            Drops drops,
+            Listeners listeners,
             Set<PrimaryLink> links) {
         Tenure neverHeld() {
-            return new Tenure(replication, primary, new Handover(), commits, links);
+            return new Tenure(replication, primary, new Handover(), commits, grace, drops, listeners, links);
         }
 
         Tenure withoutAsynchronousCommits() {
             var none = new AsynchronousCommits(primary, replication.queries());
-            return new Tenure(replication, primary, handover, none, links);
+            return new Tenure(replication, primary, handover, none, grace, drops, listeners, links);
         }
 
         boolean isCurrent() {
@@ -79,7 +107,8 @@ public final class PrimarySessions implements ClientSessions {
     }
 
     /** The caller must call {@link #clusterChanged} after each change of the primary. */
-    public PrimarySessions(Replication replication, Sockets sockets, Gate gate) {
+    public PrimarySessions(Replication replication, Sockets sockets, Gate gate, Nodes nodes) {
+        this.nodes = nodes;
         this.gate = gate;
         this.replication = replication;
         this.sockets = sockets;
@@ -97,8 +126,17 @@ public final class PrimarySessions implements ClientSessions {
 
     private Future<Link> open(Context loop, long term, Buffer startup, boolean isRelayed) {
         Tenure current = tenure(term);
-        if (current == null) {
+        if (current == null
+                || (current.handover().dismissal() != null && superusersDatabase(startup, BARRIERS) == null)) {
             return Future.failedFuture("This node does not run the primary of that term");
+        }
+        if (!current.grace().over().isDone()) {
+            Map<String, String> parameters = Startup.ownParameters(startup);
+            if (parameters.containsKey(CLAIMANT)) {
+                current.grace().claimantArrived();
+            } else if (parameters.containsKey(TICKET)) { // It could take the place that a claimant needs.
+                return Stages.onLoop(loop, current.grace().over()).compose(_ -> open(loop, term, startup, isRelayed));
+            }
         }
         String database = superusersDatabase(startup, CHORE);
         if (database == null || database.equals(Names.MAINTENANCE_DATABASE)) {
@@ -118,7 +156,7 @@ public final class PrimarySessions implements ClientSessions {
         return sockets.connect(current.primary().socketAddress(), startup).map(postgres -> {
             var link = new PrimaryLink(loop, shareOf(startup, current), postgres, isRelayed, visit);
             current.links().add(link);
-            if (isStopped || !current.isCurrent()) {
+            if (isStopped || !current.isCurrent() || link.isLate()) {
                 link.termEnded();
             }
             postgres.write(startup);
@@ -173,12 +211,26 @@ public final class PrimarySessions implements ClientSessions {
         return Stages.onLoop(loop, replication.awaitRead(read)).expecting(ReadGrant.Local.class::isInstance);
     }
 
-    /** Ends the sessions of a term that is over. */
+    /** Ends the sessions of a term that is over, and begins the grace period of a new one. */
     public synchronized void clusterChanged() {
         if (tenure != null && (isStopped || !tenure.isCurrent())) {
             tenure.links().forEach(PrimaryLink::termEnded);
             tenure = null;
         }
+        Primary primary = replication.primary();
+        if (tenure == null && primary != null && !isStopped) {
+            begin(primary);
+        }
+    }
+
+    private void begin(Primary primary) {
+        var commits = new AsynchronousCommits(primary, replication.queries());
+        var grace = new GracePeriod(replication.terms().before(primary.term().id()));
+        Set<PrimaryLink> links = ConcurrentHashMap.newKeySet();
+        tenure = new Tenure(
+                replication, primary, new Handover(), commits, grace, new Drops(primary), new Listeners(), links);
+        var _ = grace.over().thenRun(() -> links.forEach(PrimaryLink::graceEnded));
+        grace.endAfter(CompletableFuture.completedFuture(primary.term()).thenComposeAsync(nodes::claimsEnded, THREADS));
     }
 
     /** The node stops while its term lasts. The sessions of other nodes end as with a term, so that their clients move on. */
@@ -190,8 +242,10 @@ public final class PrimarySessions implements ClientSessions {
     /** Completes when the transactions that are open now have ended. */
     public synchronized CompletionStage<Void> openTransactionsEnded() {
         Set<PrimaryLink> links = tenure == null ? Set.of() : tenure.links();
-        return CompletableFuture.allOf(
-                links.stream().map(PrimaryLink::transactionEnded).toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(links.stream()
+                .flatMap(link -> link.openTransaction().stream())
+                .map(PrimaryLink.OpenTransaction::ended)
+                .toArray(CompletableFuture[]::new));
     }
 
     @Override
@@ -207,13 +261,44 @@ public final class PrimarySessions implements ClientSessions {
                 : current.handover().pause(end);
     }
 
+    @Override
+    public CompletionStage<List<SessionList.Session>> lastingWork(Primary primary) {
+        return inBackground(primary, current -> new OpenWork(current, nodes::sessions).lasting());
+    }
+
+    @Override
+    public CompletionStage<List<SessionList.Session>> settle(
+            Primary primary, CompletionStage<Void> end, Duration limit) {
+        return inBackground(primary, current -> new OpenWork(current, nodes::sessions).settle(end, limit));
+    }
+
+    @Override
+    public CompletionStage<Void> dismiss(Primary primary) {
+        Tenure current = tenure(primary.term().id());
+        return current == null
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(new Dismissal(current)::run, THREADS);
+    }
+
+    private interface Search {
+        List<SessionList.Session> in(Tenure current) throws IOException;
+    }
+
+    private CompletionStage<List<SessionList.Session>> inBackground(Primary primary, Search search) {
+        Tenure current = tenure(primary.term().id());
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return current == null ? List.of() : search.in(current);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                THREADS);
+    }
+
     private synchronized @Nullable Tenure tenure(long term) {
         clusterChanged();
-        Primary primary = replication.primary();
-        if (tenure == null && primary != null && !isStopped) {
-            var commits = new AsynchronousCommits(primary, replication.queries());
-            tenure = new Tenure(replication, primary, new Handover(), commits, ConcurrentHashMap.newKeySet());
-        }
         return tenure != null && tenure.primary().term().id() == term ? tenure : null;
     }
 }

@@ -82,9 +82,13 @@ public final class Relay implements Link.Listener {
                     Control.Applied _,
                     Control.Replayed _,
                     Control.Lost _,
+                    Control.Surveyed _,
+                    Control.Heard _,
+                    Control.Reclaim _,
+                    Control.Reclaimed _,
                     Control.Admitted _,
                     Control.Full _,
-                    Control.Claim _ -> throw new IllegalStateException("Unexpected first message " + first);
+                    Control.PlaceWanted _ -> throw new IllegalStateException("Unexpected first message " + first);
         };
     }
 

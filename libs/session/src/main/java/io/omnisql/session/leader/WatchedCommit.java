@@ -155,6 +155,13 @@ final class WatchedCommit {
             frame.passTo(toClient); // A notice may report the progress of a long statement.
             return false;
         }
+        if (type == 'A' && phase != Phase.COMMITTING && phase != Phase.ABORTING && result.size() == 0) {
+            frame.passTo(toClient); // It has come before the transaction, and is no part of its answer.
+            return false;
+        }
+        if (type == 'A') {
+            keepLastCompletion();
+        }
         if (type == 'Z') {
             return ready(frame.firstByte());
         }

@@ -27,6 +27,11 @@ public record BlockLimits(Duration idle, Duration transaction) {
         return left;
     }
 
+    /** How long a block that {@link #left} has admitted may stay idle; zero for no limit. */
+    public Duration idleLeft(Duration pause) {
+        return idle.isZero() ? idle : idle.minus(pause);
+    }
+
     /** A limit has passed, so the session ends. */
     public static final class Expired extends RuntimeException {
         private static final long serialVersionUID = 1;

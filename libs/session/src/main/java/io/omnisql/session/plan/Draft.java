@@ -20,6 +20,9 @@ record Draft(
         Freshness freshness,
         Delivery delivery,
         Effects named) {
+    private static final List<Trait> SURVEYED =
+            List.of(Trait.RESOURCES, Trait.RELEASES, Trait.CREATES, Trait.SETTINGS, Trait.OWN_SETTINGS, Trait.RESETS);
+
     /** When answers wait until all earlier WAL is decided. A request has the highest step of what it does. */
     private enum Barrier {
         NEVER,
@@ -64,7 +67,8 @@ record Draft(
                 barrier.compareTo(delivery.isWatched() && answersAfterCommit ? Barrier.UNLESS_WATCHED : Barrier.NEVER)
                         > 0;
         boolean needsConfirmation = freshness == Freshness.CONFIRMED_LEADER;
-        boolean mayBeStale = settings.readLevel() == ReadLevel.LOCAL && !now.test(Trait.ADVISORY_LOCK);
+        boolean mayBeStale =
+                settings.readLevel() == ReadLevel.LOCAL && !Repetition.mayLock(effects.has(Kind.WRITE), now);
         var guards = new Guards(
                 needsConfirmation,
                 needsBarrier,
@@ -76,8 +80,16 @@ record Draft(
                                 && (delivery == Delivery.KEYED
                                         || (delivery == Delivery.WATCHED && answersAfterCommit))),
                 commitsAsynchronously,
-                mayBeStale);
+                mayBeStale,
+                sequel(effects, inTransaction));
         return new Plan.Run(site, settings, prerequisite, freshness, delivery, guards, effects);
+    }
+
+    private static Guards.Sequel sequel(Effects effects, Predicate<Trait> inTransaction) {
+        if (!effects.endsInBlock() && SURVEYED.stream().anyMatch(inTransaction)) {
+            return Guards.Sequel.SURVEY;
+        }
+        return effects.endsTransaction() ? Guards.Sequel.COMMIT : Guards.Sequel.NOTHING;
     }
 
     private static Barrier barrier(Predicate<Trait> does, boolean mayShowAnyWal) {

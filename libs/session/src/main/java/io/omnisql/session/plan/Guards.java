@@ -18,12 +18,23 @@ public record Guards(
         boolean usesSlots,
         boolean showsIds,
         boolean commitsAsynchronously,
-        boolean mayBeStale) {
+        boolean mayBeStale,
+        Sequel sequel) {
     /** Those of a request at a standby. */
     static final Guards NONE = plain(false);
 
+    /** What a handover must know about the end of the request. */
+    public enum Sequel {
+        /** It may commit, so it must not get the lock of a session that ends. */
+        COMMIT,
+        /** It commits nothing. */
+        NOTHING,
+        /** It may commit, and change its session. The client's node then asks PostgreSQL about that, and the leader waits for it. */
+        SURVEY
+    }
+
     /** For a request that needs neither a wait before it nor a barrier after it. */
     public static Guards plain(boolean needsMajority) {
-        return new Guards(false, false, needsMajority, false, false, false, false);
+        return new Guards(false, false, needsMajority, false, false, false, false, Sequel.COMMIT);
     }
 }

@@ -11,6 +11,8 @@ public record LostAttempt(Cause cause, boolean isLong, boolean mayHaveRun, Shown
     public enum Cause {
         /** Its server or the link to it. */
         FAILURE,
+        /** A planned change of the leader, for which no request is to blame. */
+        HANDOVER,
         /** It has waited too long for a majority or for its server. */
         STALL,
         /** The request may have crashed the standby. For the primary, the leader's node decides that. */

@@ -180,6 +180,11 @@ public final class PendingChanges {
         return has(Trait.ADVISORY_LOCK);
     }
 
+    /** Whether a lock or a channel may have been given up. */
+    public boolean mayHaveReleased() {
+        return has(Trait.RELEASES) || has(Trait.OPAQUE) || pin != null;
+    }
+
     /** Whether a lock may have been taken that a rollback does not release. */
     public boolean mayHaveSessionLock() {
         return has(Trait.SESSION_LOCK);

@@ -297,13 +297,13 @@ public final class Planner {
                                 && findings.atPrimary() != Code.CURRENT));
     }
 
-    /** A session with state on the leader ends with the leader, so nobody would ask for the outcome. */
+    /** A bound session ends with the leader, so nobody would ask for the outcome. */
     private boolean isWatchable(Footprint reached) {
         return (executed.has(Kind.WRITE) || isWritingQuery(reached))
                 && executed.hasOnly(WATCHABLE)
                 && !executed.changeSession()
                 && request.isOneTransaction()
-                && session.holder() != Site.LEADER;
+                && !session.has(Mode.BOUND);
     }
 
     /** Whether it is like an INSERT: its code writes rows, and does nothing that a rollback would leave. */
@@ -320,10 +320,10 @@ public final class Planner {
         return isWatched ? Delivery.WATCHED : endsWithWriteInBlock() ? Delivery.MARKED : Delivery.PLAIN;
     }
 
-    /** A cursor WITH HOLD runs its query within the commit, unknown code may write to other servers, and a pinned session ends with its server. */
+    /** A cursor WITH HOLD runs its query within the commit, unknown code may write to other servers, and a bound session ends with its server. */
     private Delivery deliveryInBlock() {
         Footprint earlier = session.earlier();
-        boolean isTraceable = !session.has(Mode.PINNED) && earlier.pin() == null && !earlier.has(Trait.RESOURCES);
+        boolean isTraceable = !session.has(Mode.BOUND) && earlier.pin() == null && !earlier.has(Trait.RESOURCES);
         if (transaction.status() == 'T' && isTraceable && BlockEnd.isCommit(request)) {
             return earlier.has(Trait.MESSAGE) ? Delivery.WATCHED_NOTIFYING_COMMIT : Delivery.WATCHED_COMMIT;
         }

@@ -7,6 +7,7 @@ import io.omnisql.postgres.sql.Statement.Trait;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The rules for running statements a second time, after a lost attempt that may have run them. */
 public final class Repetition {
@@ -20,6 +21,26 @@ public final class Repetition {
     /** Whether the end of their block has undone all that these statements, with this code, may have done. */
     public static boolean isUndone(List<Statement> statements, Footprint reached) {
         return isUndone(reached) && statements.stream().noneMatch(statement -> statement.has(Trait.IRREVERSIBLE));
+    }
+
+    /** Whether a block of these statements may keep others waiting. It can then continue only by a claim. */
+    public static boolean mayLock(List<Statement> statements, Footprint reached) {
+        Effects effects = Effects.of(true, statements);
+        return mayLock(effects.has(Kind.WRITE), trait -> effects.has(trait) || reached.has(trait));
+    }
+
+    static boolean mayLock(boolean namesWrite, Predicate<Trait> does) {
+        return namesWrite
+                || does.test(Trait.ADVISORY_LOCK)
+                || does.test(Trait.STORED_WRITE)
+                || does.test(Trait.HIDDEN_WRITE);
+    }
+
+    /** A guess whether the replay of a block with these statements would succeed. */
+    public static boolean isLikelyToMatch(List<Statement> statements, Footprint reached) {
+        return isUndone(statements, reached)
+                && !reached.has(Trait.STORED_WRITE)
+                && statements.stream().noneMatch(Statement::mayRunDifferently);
     }
 
     /** Whether this code writes to no other server, which would commit first. */

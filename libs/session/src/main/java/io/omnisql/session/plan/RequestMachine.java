@@ -31,6 +31,9 @@ public final class RequestMachine {
     /** A node that has died with its PostgreSQL cannot say why. A long request that loses a second server is taken for the cause. */
     private static final int LONG_LOSSES_MAX = 1;
 
+    /** The losses that do not count against a request which waits for an advisory lock. */
+    private static final int LOST_WAITS_MAX = 10;
+
     /** What the machine may ask about its session, beyond what a plan needs. */
     public interface Facts extends Situation {
         /** The prepared statements as the client knows them. */
@@ -39,6 +42,9 @@ public final class RequestMachine {
         /** The settings of the lost block, if its journal can run before this request; otherwise null. */
         @Nullable
         ClientSettings recordedBlock(Request next);
+
+        /** Whether the session has advisory locks or channels, but no backend that has them. */
+        boolean lacksHoldings();
 
         /** Whether statements have run whose stored code the node knows only as it was earlier. */
         boolean hasUnreadCode();
@@ -87,6 +93,7 @@ public final class RequestMachine {
     private boolean changesSessionLater;
     private int losses;
     private int longLosses;
+    private int lostWaits;
 
     /** For a request, or its first part, that arrives in this transaction. */
     public RequestMachine(Request request, TransactionState transaction, Facts facts) {
@@ -114,6 +121,9 @@ public final class RequestMachine {
         Step replay = now.isLost() && now.status() == 'T' ? replay() : null;
         if (replay != null) {
             return replay;
+        }
+        if (facts.lacksHoldings() && cancellation == null) {
+            return new Step.ReclaimHoldings();
         }
         if (!facts.statements().admit(request)) {
             return reject(Errors.TOO_MANY_STATEMENTS);
@@ -348,6 +358,17 @@ public final class RequestMachine {
         return canRepeat(shown) && !effects.mayCommit() && !transaction.isInBlock();
     }
 
+    /** Whether the loss of the primary would cost this attempt nothing that is worth waiting for. */
+    public boolean canOutlastLeader(Shown shown) {
+        Plan.Run plan = Objects.requireNonNull(run);
+        boolean hasKnownOutcome = !effects.mayWrite() || plan.delivery().isWatched() || waitsForLock();
+        return canRepeat(shown)
+                && request.isComplete()
+                && hasKnownOutcome
+                && !effects.has(Kind.OTHER)
+                && !effects.has(Kind.COPY_IN);
+    }
+
     /** Whether the node still has all messages, and the client has seen no answer. */
     public boolean canRepeat(Shown shown) {
         return !hasLaterParts && shown == Shown.NOTHING;
@@ -359,7 +380,7 @@ public final class RequestMachine {
     public Step lost(LostAttempt attempt) {
         Plan.Run plan = Objects.requireNonNull(run);
         lost = attempt;
-        count(attempt.isLong());
+        count(attempt);
         if (attempt.cause() == Cause.CRASH) {
             return new Step.Terminate(Errors.SUSPECTED);
         }
@@ -407,15 +428,23 @@ public final class RequestMachine {
 
     /** The target of a keyed write has ended. A second attempt finds the result if the first has committed. */
     public Step keyedWriteLost(LostAttempt attempt) {
-        count(attempt.isLong());
+        count(attempt);
         mayHaveRun = true;
         doubt = attempt.mayHaveRun() ? Doubt.KEY : doubt;
         return new Step.Discard(attempt.cause() == Cause.STALL ? giveUp(Errors.NO_LEADER) : repeat());
     }
 
-    private void count(boolean isLong) {
-        losses++;
-        longLosses += isLong ? 1 : 0;
+    private void count(LostAttempt attempt) {
+        boolean isPatient = attempt.isLong() && waitsForLock() && ++lostWaits <= LOST_WAITS_MAX;
+        if (attempt.cause() != Cause.HANDOVER && !isPatient) {
+            losses++;
+            longLosses += attempt.isLong() ? 1 : 0;
+        }
+    }
+
+    /** The standby of an application may wait for a session's lock for months. */
+    private boolean waitsForLock() {
+        return effects.has(Trait.SESSION_LOCK) && !effects.mayCommit();
     }
 
     private Step repeat() {

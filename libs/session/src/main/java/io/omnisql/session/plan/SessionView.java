@@ -27,8 +27,10 @@ public record SessionView(
         SERIALIZABLE,
         /** Code with unknown effects pins the session. */
         PINNING,
-        /** The session ends with its server. */
+        /** The session keeps its backend. */
         PINNED,
+        /** It also ends with its server, because it has more than locks and channels. */
+        BOUND,
         /** A standby could not finish one of its blocks. */
         BLOCKS_ON_PRIMARY,
         /** A commit may return before it is decided. */

@@ -22,11 +22,14 @@ public sealed interface Step {
     record Abandon(boolean mayHaveCommitted, Step next) implements Step {}
 
     /**
-     * Run the recorded requests of the lost block again: {@link RequestMachine#begin}.
+     * Like {@link ReclaimHoldings}, and then run the recorded requests of the lost block again: {@link RequestMachine#begin}.
      *
      * @param includesRequest whether the lost primary may have run this request too
      */
     record ReplayBlock(ClientSettings recorded, Duration timeout, boolean includesRequest) implements Step {}
+
+    /** Take the advisory locks and channels of the lost backend again: {@link RequestMachine#begin}. */
+    record ReclaimHoldings() implements Step {}
 
     /**
      * Wait for a server, or get a target ready: {@link RequestMachine#prepared}.

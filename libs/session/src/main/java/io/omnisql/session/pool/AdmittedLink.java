@@ -63,7 +63,7 @@ final class AdmittedLink implements Link {
 
     private void claim(Duration waited) {
         if (listener != null && announcement == null && headerBytes == 0 && missing == 0) {
-            listener.received(new Control.Claim(waited).encode());
+            listener.received(new Control.PlaceWanted(waited).encode());
         }
     }
 

@@ -1,6 +1,6 @@
 package io.omnisql.session.pool;
 
-import io.omnisql.postgres.login.Startup;
+import io.omnisql.session.leader.PrimarySessions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Ticket(long pool, Mode mode, Duration waited, Urgency urgency) {
     /** The name of the startup parameter. */
-    public static final String PARAMETER = Startup.OWN_PREFIX + "ticket";
+    public static final String PARAMETER = PrimarySessions.TICKET;
 
     /** What happens if all backends are in use. */
     public enum Mode {

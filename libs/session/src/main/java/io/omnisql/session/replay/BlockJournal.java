@@ -229,7 +229,8 @@ public final class BlockJournal {
                         .orElse(true);
     }
 
-    private boolean hasPortal() {
+    /** Whether the unnamed portal has more to run. */
+    public boolean hasPortal() {
         return !entries.isEmpty() && entries.getLast().leavesPortal;
     }
 

@@ -91,6 +91,10 @@ public final class Errors {
             SqlState.ADMIN_SHUTDOWN,
             "terminating connection: the settings of this session cannot be restored on another server",
             "Connect again.");
+    public static final SqlError LOCK_OF_OTHER_LOST = SqlError.withHint(
+            SqlState.ADMIN_SHUTDOWN,
+            "terminating connection: another session of this role and address has lost its advisory locks with their server",
+            "Connect again, and take the locks anew.");
     public static final SqlError SESSION_NOT_CHANGED = SqlError.withHint(
             SqlState.WARNING,
             "this is the first result of the idempotency key, so changes of the session were not made again",
@@ -141,10 +145,7 @@ public final class Errors {
     public static SqlError stateLost(Pin pin) {
         return SqlError.withHint(
                 SqlState.ADMIN_SHUTDOWN,
-                pin.reason() == Pin.Reason.RESOURCES
-                        ? "terminating connection: the server was lost, and with it the temporary tables, locks, cursors or subscriptions of this session"
-                        : "terminating connection: the server was lost to which this session was pinned (" + pin.text()
-                                + ")",
+                "terminating connection: the server was lost to which this session was pinned (" + pin.text() + ")",
                 "Connect again.");
     }
 

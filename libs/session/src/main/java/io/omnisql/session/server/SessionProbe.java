@@ -1,7 +1,9 @@
 package io.omnisql.session.server;
 
 import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.sql.OwnStatements;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param reals those of them that belong to an extension and have a floating-point value, which is shown rounded
  * @param roleIds the object ids behind the settings for roles; 0 for none
  * @param needsPrivileges whether only a privileged role may set one of those, so that a copy may fail
- * @param hasResources whether the session has state that cannot be copied; known only if it was asked for
+ * @param holdings known only if they were asked for
  */
 public record SessionProbe(
         Map<String, String> basics,
@@ -29,7 +31,7 @@ public record SessionProbe(
         Set<String> reals,
         Map<String, String> roleIds,
         boolean needsPrivileges,
-        boolean hasResources) {
+        Holdings holdings) {
     public static final String ROLE = "role";
     public static final String AUTHORIZATION = "session_authorization";
     public static final String READ_ONLY = "default_transaction_read_only";
@@ -87,15 +89,10 @@ public record SessionProbe(
             FROM pg_catalog.unnest(%s) AS candidates (name)
             WHERE 'NO_SHOW_ALL' OPERATOR(pg_catalog.=) ANY (pg_catalog.pg_settings_get_flags(name))""".formatted(LIST);
 
-    private static final String FIND_RESOURCES = """
-            SELECT true WHERE EXISTS (SELECT FROM pg_catalog.pg_listening_channels())
-              OR EXISTS (SELECT FROM pg_catalog.pg_cursor() WHERE is_holdable)
-              OR EXISTS (SELECT FROM pg_catalog.pg_depend WHERE refobjid OPERATOR(pg_catalog.=) pg_catalog.pg_my_temp_schema()
-                AND refclassid OPERATOR(pg_catalog.=) 'pg_catalog.pg_namespace'::pg_catalog.regclass)
-              OR EXISTS (SELECT FROM pg_catalog.pg_get_replication_slots()
-                WHERE temporary AND active_pid OPERATOR(pg_catalog.=) pg_catalog.pg_backend_pid())
-              OR EXISTS (SELECT FROM pg_catalog.pg_lock_status()
-                WHERE locktype OPERATOR(pg_catalog.=) 'advisory' AND pid OPERATOR(pg_catalog.=) pg_catalog.pg_backend_pid())""";
+    /** Nothing may interrupt the count, or tell the client of it. */
+    private static final String BEFORE_COUNT = """
+            SELECT WHERE pg_catalog.concat(pg_catalog.set_config('statement_timeout', '0', true), pg_catalog.set_config('client_min_messages', 'error', true),
+              pg_catalog.set_config('application_name', '%s', true)) IS NULL""".formatted(OwnStatements.COPYING);
 
     /** A script that asks for the basics. */
     public static Script script() {
@@ -110,9 +107,12 @@ public record SessionProbe(
         }
     }
 
-    /** Also asks for temporary objects and slots, subscriptions, held cursors and session locks. */
-    public static void addResources(Script script) {
-        script.add(FIND_RESOURCES);
+    /** Also asks for the {@link Holdings}. This must come last. If it fails while it counts, the session may have lost locks. */
+    public static void addHoldings(Script script, boolean countsLocks) {
+        script.add(Holdings.FIND);
+        if (countsLocks) {
+            script.add(BEFORE_COUNT).add(Holdings.BUILT_IN_NAMES).add(Holdings.COUNT_LOCKS);
+        }
     }
 
     /** Reads the answer. The number of columns tells which query a row belongs to. */
@@ -121,7 +121,7 @@ public record SessionProbe(
         Map<String, String> changed = new HashMap<>();
         Set<String> reals = new HashSet<>();
         boolean needsPrivileges = false;
-        boolean hasResources = false;
+        List<String> holdings = new ArrayList<>();
         for (List<byte @Nullable []> row : answer.rows()) {
             if (row.size() == BASICS.size()) {
                 for (int i = 0; i < row.size(); i++) {
@@ -135,7 +135,7 @@ public record SessionProbe(
                     reals.add(name);
                 }
             } else {
-                hasResources = true;
+                holdings.add(text(row.getFirst()));
             }
         }
         changed.keySet().removeIf(name -> TRANSIENT.contains(name) || isCopiedAsBasic(name));
@@ -143,7 +143,7 @@ public record SessionProbe(
         for (String name : List.of(AUTHORIZATION, ROLE)) {
             roleIds.compute(name, (_, _) -> changed.remove(name + ID));
         }
-        return new SessionProbe(basics, changed, reals, roleIds, needsPrivileges, hasResources);
+        return new SessionProbe(basics, changed, reals, roleIds, needsPrivileges, Holdings.of(holdings));
     }
 
     private static boolean isTrue(List<byte @Nullable []> row, int column) {

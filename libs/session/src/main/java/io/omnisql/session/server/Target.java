@@ -9,6 +9,7 @@ import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.grace.Claim;
 import io.omnisql.session.leader.Control;
 import io.omnisql.session.plan.Site;
 import io.omnisql.session.request.Prepared;
@@ -79,7 +80,13 @@ public final class Target {
             boolean hadNoEffect,
             boolean isStalled,
             @Nullable Buffer fatal,
-            @Nullable Buffer answer) {
+            @Nullable Buffer answer,
+            Control.Parting parting) {
+        /** A loss for which no leader vouches. */
+        public Loss(boolean hadNoEffect, boolean isStalled, @Nullable Buffer fatal, @Nullable Buffer answer) {
+            this(hadNoEffect, isStalled, fatal, answer, Control.Parting.NOTHING);
+        }
+
         public static final Loss UNEXPLAINED = new Loss(false, false, null, null);
         public static final Loss STALLED = new Loss(false, true, null, null);
     }
@@ -115,6 +122,7 @@ public final class Target {
     private boolean showsOwnStatement;
     private boolean isOpen;
     private boolean isHeldUp;
+    private final Evidence evidence = new Evidence();
     private long notifications;
     private long appliedIndex;
     private long catalogVersion = Replication.CATALOG_CHANGING;
@@ -240,9 +248,32 @@ public final class Target {
         traces.add(changed);
     }
 
+    /** What its session may claim at the next primary after it has ended; null for nothing. */
+    public @Nullable Claim claim(boolean listens) {
+        // While the node does not read, the leader may not have seen the end of the backend either.
+        return server instanceof Server.OfTerm primary
+                        && loss != null
+                        && loss.fatal == null
+                        && (!isHeldUp || loss.parting != Control.Parting.NOTHING)
+                ? evidence.claim(primary.term(), processId(), loss.parting, listens)
+                : null;
+    }
+
+    /** The session is outside a transaction, and the node knows its state. Tells the leader, if that waits for it or must learn of a listener. */
+    public void surveyed(boolean listens) {
+        if (evidence.isNews(listens)) {
+            send(new Control.Surveyed(listens).encode());
+        }
+    }
+
     /** Sends messages whose answers go to the owner. */
     public void write(Buffer messages) {
         showsOwnStatement = call != null;
+        evidence.sent(server.servers().replication().appliedIndex());
+        send(messages);
+    }
+
+    private void send(Buffer messages) {
         if (showing != null) {
             hold(showing, messages);
         } else if (link != null && loss == null) {
@@ -352,6 +383,14 @@ public final class Target {
     public Future<Void> cancel() {
         traces.keepPrivate(); // The signal may arrive at any time.
         return key == null || loss != null ? Future.succeededFuture() : server.cancel(key);
+    }
+
+    /** Ends the session at once. A backend that waits for a lock would notice the end of its connection only afterwards. */
+    public void abort() {
+        if (key != null) {
+            var _ = server.cancel(key);
+        }
+        lose(Loss.UNEXPLAINED);
     }
 
     /** Ends the session as if its connection had failed. */
@@ -498,21 +537,26 @@ public final class Target {
     }
 
     private void control(Control message) {
-        if (message instanceof Control.Applied(long index, long version)) {
-            catalogVersion = version;
-            appliedIndex = index;
+        if (message instanceof Control.Applied applied) {
+            catalogVersion = applied.catalogVersion();
+            appliedIndex = applied.index();
+            evidence.answered(applied);
+        } else if (message instanceof Control.Heard(long index)) {
+            evidence.heard(index);
         } else if (message instanceof Control.Replayed(long index, long version)
                 && server instanceof Server.MemberStandby member) {
             catalogVersion = version;
             member.standby().answered(index);
-        } else if (message instanceof Control.Lost(boolean hadNoEffect, boolean isStalled, Buffer answer)) {
-            lose(new Loss(hadNoEffect, isStalled, null, answer.length() == 0 ? null : answer));
+        } else if (message
+                instanceof
+                Control.Lost(boolean hadNoEffect, boolean isStalled, Control.Parting parting, Buffer answer)) {
+            lose(new Loss(hadNoEffect, isStalled, null, answer.length() == 0 ? null : answer, parting));
         } else if (message instanceof Control.Admitted place) {
             admitted = place;
         } else if (message instanceof Control.Full) {
             foundNoPlace = true;
             lose(Loss.UNEXPLAINED);
-        } else if (message instanceof Control.Claim(Duration waited) && observer != null) {
+        } else if (message instanceof Control.PlaceWanted(Duration waited) && observer != null) {
             observer.claimed(waited);
         }
     }

@@ -27,6 +27,11 @@ final class BackendRequest {
             return Urgency.NONE;
         }
 
+        /** Whether it goes before the queue, because all in the queue wait for the end of a grace period. */
+        default boolean hasClaim() {
+            return false;
+        }
+
         /** Starts a new backend. */
         Future<Targets.Opened> start(Target target, Ticket ticket);
 
@@ -63,7 +68,11 @@ final class BackendRequest {
     /** Fails like {@link Borrower#open}. */
     Future<Targets.Opened> run() {
         pools.beginWait();
-        pool.want(this);
+        if (purpose.hasClaim()) {
+            pool.tryNow(this);
+        } else {
+            pool.want(this);
+        }
         return result.future();
     }
 

@@ -4,6 +4,7 @@ import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.session.cluster.Replication;
+import io.omnisql.session.leader.PrimarySessions;
 import io.omnisql.session.plan.Site;
 import io.omnisql.session.pool.Ticket;
 import io.omnisql.session.pool.Tie;
@@ -21,6 +22,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -117,8 +119,9 @@ public final class Borrower {
      *
      * @param timeout for the wait until a backend is free
      * @param limit for each answer of the server
+     * @param hasClaim whether the session must get its backend before those that wait for the end of a grace period
      */
-    public Future<Targets.Opened> open(Site site, Duration timeout, Duration limit) {
+    public Future<Targets.Opened> open(Site site, Duration timeout, Duration limit, boolean hasClaim) {
         Server server = targets.placement().at(site);
         if (server == null || pools == null) {
             return targets.open(site, limit);
@@ -134,7 +137,8 @@ public final class Borrower {
         offer(false); // Otherwise sessions at two servers could wait for each other.
         BackendPool pool = pools.at(targets.loop(), server);
         Urgency urgency = lastStatement == null ? Urgency.NONE : lastStatement.urgency();
-        return run(new BackendRequest(targets, pools, pool, new Move(limit, urgency), timeout))
+        return run(new BackendRequest(
+                        targets, pools, pool, new Move(limit, hasClaim ? Urgency.NONE : urgency, hasClaim), timeout))
                 .andThen(opened -> {
                     retain();
                     if (site == Site.STANDBY && Targets.endsSession(opened.cause())) {
@@ -385,9 +389,17 @@ public final class Borrower {
         private final Duration limit;
         private final Urgency urgency;
 
-        Move(Duration limit, Urgency urgency) {
+        private final boolean hasClaim;
+
+        Move(Duration limit, Urgency urgency, boolean hasClaim) {
+            this.hasClaim = hasClaim;
             this.limit = limit;
             this.urgency = urgency;
+        }
+
+        @Override
+        public boolean hasClaim() {
+            return hasClaim;
         }
 
         @Override
@@ -402,7 +414,11 @@ public final class Borrower {
 
         @Override
         public Future<Targets.Opened> start(Target target, Ticket ticket) {
-            return targets.start(target, ticket, terms.parameters(), limit)
+            var parameters = new HashMap<>(terms.parameters());
+            if (hasClaim) {
+                parameters.put(PrimarySessions.CLAIMANT, "on");
+            }
+            return targets.start(target, ticket, parameters, limit)
                     .map(opened -> {
                         if (!terms.admits(opened.greeting(), targets.origin())) {
                             throw new UnsuitableBackend();

@@ -2,6 +2,7 @@ package io.omnisql.session.state;
 
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
@@ -23,6 +24,8 @@ import io.omnisql.session.pool.Tie;
 import io.omnisql.session.replay.BlockJournal;
 import io.omnisql.session.request.PlainRequest;
 import io.omnisql.session.request.PreparedStatements;
+import io.omnisql.session.server.Answer;
+import io.omnisql.session.server.Holdings;
 import io.omnisql.session.server.Origin;
 import io.omnisql.session.server.Script;
 import io.omnisql.session.server.SessionProbe;
@@ -73,6 +76,10 @@ public final class SessionState {
 
     private Dialect dialect = Dialect.STANDARD;
     private @Nullable Site holder;
+    /** Those at the holder. */
+    private Holdings holdings = Holdings.NONE;
+
+    private final Stake stake = new Stake();
     /** Set after code with unknown effects. */
     private @Nullable Pin pin;
     /** The site that may run such code: the leader, or the standby of a read replica. */
@@ -116,6 +123,7 @@ public final class SessionState {
     public SessionView view() {
         Set<Mode> modes = EnumSet.copyOf(defaultModes);
         boolean isPinned = pin() != null;
+        addIf(isPinned && !canReclaim(), Mode.BOUND, modes);
         addIf(isPinned, Mode.PINNED, modes);
         addIf(keepsBlocksOnPrimary, Mode.BLOCKS_ON_PRIMARY, modes);
         return new SessionView(
@@ -145,7 +153,7 @@ public final class SessionState {
 
     /** About the memory of the settings and prepared statements. */
     public long heapBytes() {
-        return settingsBytes + statements.heapBytes() + pending.heapBytes();
+        return settingsBytes + holdings.heapBytes() + statements.heapBytes() + pending.heapBytes();
     }
 
     /** The prepared statements. */
@@ -251,7 +259,37 @@ public final class SessionState {
         if (isSurveyMissing || !statements.canBeCopied()) {
             return new Pin(Pin.Reason.UNREAD_CODE);
         }
-        return holder == home ? new Pin(Pin.Reason.RESOURCES) : null;
+        return holder == home ? new Pin(Objects.requireNonNull(holdings.reason())) : null;
+    }
+
+    /** The locks, channels and other things that tie the session to its backend. */
+    public Holdings holdings() {
+        return holdings;
+    }
+
+    /** What the session may claim at the next primary. */
+    public Stake stake() {
+        return stake;
+    }
+
+    /** Whether only locks and channels pin it, which it can take up again at the next primary. */
+    public boolean canReclaim() {
+        return holder == Site.LEADER
+                && defaults.replays()
+                && holdings.canBeReclaimed()
+                && pin == null
+                && !isSurveyMissing
+                && statements.canBeCopied();
+    }
+
+    /** Whether a statement since the last survey may have given up a lock or a channel. */
+    public boolean mayHaveReleased() {
+        return pending.mayHaveReleased();
+    }
+
+    /** Whether a transaction keeps its snapshot by default. */
+    public boolean keepsSnapshots() {
+        return !basics.getOrDefault(SessionProbe.ISOLATION, "").startsWith("read ");
     }
 
     /** Why the loss of this target destroys state that the client may rely on; null if it does not. */
@@ -327,6 +365,7 @@ public final class SessionState {
         return isAt(target)
                 && copies.isComplete()
                 && !isSurveyMissing
+                && !stake.lacksHoldings()
                 && pending.isEmpty()
                 && target.settings().equals(changed);
     }
@@ -465,9 +504,14 @@ public final class SessionState {
         return reverted;
     }
 
-    /** A target has ended. */
+    /** A target has ended, and the session goes on. */
     public void lost(Target target) {
-        holder = holder == target.site() ? null : holder;
+        if (target.site() == Site.LEADER) {
+            stake.lost(target.claim(!holdings.channels().isEmpty()), holder == Site.LEADER);
+        } else if (holder == Site.STANDBY) {
+            holder = null;
+            holdings = Holdings.NONE;
+        }
     }
 
     /** The session has given up an idle target, which it may get back after other sessions have used it. */
@@ -585,6 +629,7 @@ public final class SessionState {
     private Future<List<SqlError>> surveyDeferred(Target target, StoredCode read) {
         pending.lookUpDeferred(read);
         adoptPin(target);
+        isStateLost |= target.loss() != null && stake.lacksHoldings() && pending.mayHaveReleased();
         if (target.loss() != null && !pending.isKnown()) {
             pending.clear();
         }
@@ -601,12 +646,25 @@ public final class SessionState {
         if (survey.forSettings()) {
             SessionProbe.addSettings(script, pending.customNames());
         }
+        boolean countsLocks = survey.forResources()
+                && defaults.replays()
+                && pin == null
+                && (holdings.hasLocks() || pending.mayHaveSessionLock());
         if (survey.forResources()) {
-            SessionProbe.addResources(script);
+            SessionProbe.addHoldings(script, countsLocks);
         }
         return copyTo(target, false, SURVEY_MAX)
                 .compose(ignored -> target.call(script.end(), 1, SURVEY_MAX))
-                .map(answer -> surveyed(target, SessionProbe.of(answer), survey.forSettings(), survey.forResources()));
+                .map(answer -> {
+                    isStateLost |= countsLocks && isInterrupted(answer);
+                    return surveyed(target, SessionProbe.of(answer), survey.forSettings(), survey.forResources());
+                });
+    }
+
+    /** A missing privilege stops a statement before it begins. */
+    private static boolean isInterrupted(Answer answer) {
+        Buffer error = answer.error();
+        return error != null && !BackendMessage.sqlState(error).equals(SqlState.INSUFFICIENT_PRIVILEGE);
     }
 
     private Survey.Changed kindOfChanges() {
@@ -631,16 +689,18 @@ public final class SessionState {
 
     private List<SqlError> surveyed(Target target, SessionProbe survey, boolean hasSettings, boolean hasResources) {
         Map<String, String> now = toCopy(survey, hasSettings);
-        Site holderNow = !hasResources
-                ? holder
-                : survey.hasResources() ? target.site() : holder == target.site() ? null : holder;
+        boolean holdsNothing = survey.holdings().kinds().isEmpty();
+        if (hasResources && (!holdsNothing || holder == target.site())) {
+            holder = holdsNothing ? null : target.site();
+            holdings = survey.holdings();
+        }
         pending.clear();
         isSurveyMissing = false;
         if (hasSettings) {
             hasPrivilegedSettings = survey.needsPrivileges();
             pending.setCustomNames(survey.changed().keySet());
         }
-        holder = holderNow;
+
         changed = now;
         settingsChanged();
         target.setSettings(now);

@@ -146,6 +146,12 @@ public final class StatementCopies {
         }
     }
 
+    /** An unknown part of it has run there, and no rollback drops a prepared statement. The next request gets them anew. */
+    public void replayFailed(Target target, BlockJournal journal) {
+        journal.statementsBefore().keySet().forEach(name -> target.statements().put(name, Prepared.OBSOLETE));
+        isComplete = false;
+    }
+
     /** The client has got all answers so far. An unused target would keep definitions in memory that no longer count. */
     void confirm(@Nullable Target unused) {
         if (unused != null) {

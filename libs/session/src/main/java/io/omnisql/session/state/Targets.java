@@ -243,12 +243,12 @@ public final class Targets {
     }
 
     /** Ends the targets whose server has been replaced. */
-    public void clusterChanged(boolean isRequestRunning) {
+    public void clusterChanged(boolean awaitsLastWords) {
         for (Target target : List.copyOf(bySite.values())) {
             if (target.loss() != null || target.server().isCurrent()) {
                 continue;
             }
-            if (isRequestRunning && target.wasOpened() && !(target.server() instanceof Server.OwnStandby)) {
+            if (awaitsLastWords && target.wasOpened() && !(target.server() instanceof Server.OwnStandby)) {
                 long _ = Stages.schedule(
                         loop, LAST_WORDS, () -> owner.handle(() -> target.lose(Target.Loss.UNEXPLAINED)));
             } else {

@@ -85,7 +85,10 @@ final class BarrierSession implements Link.Listener {
         }
         ready = Promise.promise();
         readiesDue = 1;
-        link.write(new Control.Start(new Guards(false, true, true, usesSlots, false, false, false), timeout, null)
+        link.write(new Control.Start(
+                        new Guards(false, true, true, usesSlots, false, false, false, Guards.Sequel.COMMIT),
+                        timeout,
+                        null)
                 .encode()
                 .appendBuffer(FrontendMessage.SYNC));
         return ready.future();

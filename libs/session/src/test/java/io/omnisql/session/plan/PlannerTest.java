@@ -160,6 +160,8 @@ class PlannerTest {
             Map.of(
                             "read-only",
                             Mode.READ_ONLY,
+                            "tied",
+                            Mode.BOUND,
                             "serializable",
                             Mode.SERIALIZABLE,
                             "asynchronous",

@@ -102,6 +102,11 @@ final class SimulatedSession implements RequestMachine.Facts {
     }
 
     @Override
+    public boolean lacksHoldings() {
+        return false;
+    }
+
+    @Override
     public @Nullable ClientSettings recordedBlock(Request next) {
         return journal.isEmpty() ? null : Examples.DEFAULTS;
     }
@@ -210,6 +215,7 @@ final class SimulatedSession implements RequestMachine.Facts {
                     yield next;
                 }
                 case Step.Abandon abandon -> abandon.next();
+                case Step.ReclaimHoldings() -> throw new AssertionError("The session has none");
                 case Step.ReplayBlock _ -> replay();
                 case Step.Prepare prepare -> machine.prepared(prepare(prepare));
                 case Step.OpenFailedBlock(Plan.Run plan) -> {

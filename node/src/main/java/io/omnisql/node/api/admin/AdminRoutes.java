@@ -24,6 +24,7 @@ import io.omnisql.node.api.http.JsonProblem;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.membership.MembershipAdmin;
 import io.omnisql.node.cluster.membership.Reply;
+import io.omnisql.node.replication.HandoverMode;
 import io.omnisql.node.upgrade.UpgradeAdmin;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.vertx.core.Context;
@@ -122,7 +123,7 @@ public class AdminRoutes {
                 router,
                 "leadership",
                 LeadershipRequest.class,
-                (admin, body) -> admin.membership.handOver(body.memberId(), Boolean.TRUE.equals(body.immediate())));
+                (admin, body) -> admin.membership.handOver(body.memberId(), HandoverMode.of(body)));
         post(
                 router,
                 "drain",

@@ -1,14 +1,19 @@
 package io.omnisql.node.cluster.membership;
 
+import io.omnisql.admin.LeadershipRequest;
+import io.omnisql.admin.SessionList;
 import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.replication.HandoverMode;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +26,18 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
     /** Maximum time of a transfer that an administrator requests. */
     public static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+    /** The part of that for which it waits for transactions. */
+    private static final Duration WORK_MAX = Duration.ofSeconds(15);
+
+    private static final int NAMED_MAX = 5;
+
     private static final Duration ATTEMPT = Duration.ofMillis(500);
 
     /** Begins each answer, before the obstacle. That of release 0.2.0 is empty. */
     private static final String ANSWER_MARK = "!";
+
+    /** Begins the answer instead while the leader waits for the sessions that follow. */
+    private static final String DELAY_MARK = "?";
 
     /** What the leader does about data that a handover would lose. */
     public enum LeaderRelease {
@@ -40,10 +53,11 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
     public interface Primaries {
         /**
          * Starts the handover on the leader, to this member or the best one. Returns false if no such member can run the primary.
-         *
-         * @param isImmediate whether the primary stops without a checkpoint
          */
-        boolean handOver(@Nullable NodeId to, boolean isImmediate);
+        boolean handOver(@Nullable NodeId to, HandoverMode mode);
+
+        /** The sessions for which the handover waits now. */
+        List<SessionList.Session> delays();
 
         /** What a handover from this leader would lose; empty if nothing. While there is an obstacle, no handover starts. */
         Optional<String> obstacle();
@@ -54,7 +68,7 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
     }
 
     /** Returns when the given member admits clients, or any other member than before if {@code memberId} is null. */
-    public Reply order(@Nullable Long memberId, boolean isImmediate, Duration timeout) throws InterruptedException {
+    public Reply order(@Nullable Long memberId, HandoverMode mode, Duration timeout) throws InterruptedException {
         NodeId to = memberId == null ? null : new NodeId(memberId);
         Optional<Status> led = watch.await(status -> status.leader() != null, timeout);
         if (led.isEmpty()) {
@@ -65,7 +79,8 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
             return Reply.badRequest("memberId: " + to + " is no member");
         }
         LOG.infof("Leadership transfer requested: from=%s to=%s", before, to == null ? "any member" : to);
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long beginNanos = System.nanoTime();
+        long deadline = beginNanos + timeout.toNanos();
         while (System.nanoTime() - deadline < 0) {
             Status now = watch.current();
             NodeId leader = now.leader();
@@ -74,11 +89,20 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
             }
             CompletableFuture<String> answer =
                     leader != null && (to == null ? leader.equals(before) : !leader.equals(to))
-                            ? ask(now, leader, to, isImmediate)
+                            ? ask(now, leader, to, mode)
                             : CompletableFuture.completedFuture("");
             var _ = watch.await(status -> isReached(status, before, to), ATTEMPT);
             String text = answer.getNow("");
-            if (text.length() > ANSWER_MARK.length()) {
+            if (text.startsWith(DELAY_MARK)) {
+                if (System.nanoTime() - beginNanos >= WORK_MAX.toNanos()) {
+                    return Reply.conflict(
+                            LeadershipRequest.OPEN_WORK,
+                            "the leader stays, because these transactions could not continue at another: "
+                                    + text.substring(DELAY_MARK.length())
+                                    + ". Try again when they have ended, or force the handover",
+                            null);
+                }
+            } else if (text.length() > ANSWER_MARK.length()) {
                 return refusal(text.substring(ANSWER_MARK.length()));
             }
         }
@@ -108,7 +132,7 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
         if (leader == null || leader.equals(status.node())) {
             return LeaderRelease.UNKNOWN;
         }
-        return call(leader, new NodeId(Long.MAX_VALUE), false)
+        return call(leader, new NodeId(Long.MAX_VALUE), HandoverMode.FORCED)
                 .thenApply(answer -> answer.isEmpty() ? LeaderRelease.EARLIER : LeaderRelease.GUARDS_DATA)
                 .exceptionally(_ -> LeaderRelease.UNKNOWN)
                 .join();
@@ -123,59 +147,76 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
     }
 
     /** Completes with the leader's answer, or with an empty text without one. */
-    private CompletableFuture<String> ask(Status status, NodeId leader, @Nullable NodeId to, boolean isImmediate) {
+    private CompletableFuture<String> ask(Status status, NodeId leader, @Nullable NodeId to, HandoverMode mode) {
         if (leader.equals(status.node())) {
-            return CompletableFuture.completedFuture(begin(to, isImmediate));
+            return CompletableFuture.completedFuture(begin(to, mode));
         }
-        return call(leader, to, isImmediate).exceptionally(failure -> {
+        return call(leader, to, mode).exceptionally(failure -> {
             LOG.debugf(
                     "The request to transfer the leadership did not reach the leader: cause=%s", failure.getMessage());
             return "";
         });
     }
 
-    private String begin(@Nullable NodeId to, boolean isImmediate) {
-        return ANSWER_MARK
-                + (primaries.handOver(to, isImmediate)
-                        ? ""
-                        : primaries.obstacle().orElse(""));
+    private String begin(@Nullable NodeId to, HandoverMode mode) {
+        if (!primaries.handOver(to, mode)) {
+            return ANSWER_MARK + primaries.obstacle().orElse("");
+        }
+        List<SessionList.Session> delays = mode == HandoverMode.PATIENT ? primaries.delays() : List.of();
+        String rest = delays.size() > NAMED_MAX ? " and " + (delays.size() - NAMED_MAX) + " more" : "";
+        return delays.isEmpty()
+                ? ANSWER_MARK
+                : delays.stream()
+                        .limit(NAMED_MAX)
+                        .map(SessionList.Session::description)
+                        .collect(Collectors.joining(", ", DELAY_MARK, rest));
     }
 
-    private CompletableFuture<String> call(NodeId leader, @Nullable NodeId to, boolean isImmediate) {
-        byte[] request = ByteBuffer.allocate(Long.BYTES + 1)
+    private CompletableFuture<String> call(NodeId leader, @Nullable NodeId to, HandoverMode mode) {
+        byte[] request = ByteBuffer.allocate(Long.BYTES + 2)
                 .putLong(to == null ? 0 : to.value())
-                .put((byte) (isImmediate ? 1 : 0))
+                .put((byte) (mode == HandoverMode.IMMEDIATE ? 1 : 0))
+                .put((byte) (mode == HandoverMode.PATIENT ? 1 : 0))
                 .array();
         return peers.call(leader, PeerCalls.Kind.HAND_OVER, request, ATTEMPT)
                 .thenApply(answer -> new String(answer, StandardCharsets.UTF_8))
                 .toCompletableFuture();
     }
 
-    /** Transfers the leadership to another member if this node leads and another member can run the primary. Called before this node stops. */
-    public void transferLeadership(Duration timeout) throws InterruptedException {
+    /** Transfers the leadership to another member if this node leads and another member can run the primary. Returns the refusal because of open work. */
+    public Optional<Reply> transferLeadership(HandoverMode mode, Duration timeout) throws InterruptedException {
         if (refusal().orElse(null) instanceof Reply.Refused refused) {
             LOG.errorf(
                     "The leadership is not transferred, and a stop of this node loses data: cause=%s",
                     refused.message());
-            return;
+            return Optional.empty();
         }
         Status status = watch.current();
         boolean canLeave =
                 status.isLeading() && status.configuration().replicas().size() > 1;
         if (canLeave
-                && watch.await(now -> !now.isLeading() || primaries.handOver(null, false), ATTEMPT)
+                && watch.await(now -> !now.isLeading() || primaries.handOver(null, mode), ATTEMPT)
                         .filter(Status::isLeading)
                         .isPresent()
-                && order(null, false, timeout) instanceof Reply.Refused refused) {
+                && order(null, mode, timeout) instanceof Reply.Refused refused) {
+            if (refused.code().equals(LeadershipRequest.OPEN_WORK)) {
+                return Optional.of(refused);
+            }
             LOG.warnf(
                     "The leadership was not transferred, which is normal if the other nodes stop too: cause=%s",
                     refused.message());
         }
+        return Optional.empty();
     }
 
     /** Answers a peer's request to transfer the leadership of this node. */
     public byte[] answer(byte[] request) {
         long to = ByteBuffer.wrap(request).getLong();
-        return begin(to == 0 ? null : new NodeId(to), request[Long.BYTES] != 0).getBytes(StandardCharsets.UTF_8);
+        boolean isPatient =
+                request.length > Long.BYTES + 1 && request[Long.BYTES + 1] != 0; // Release 0.2.0 sends no such byte.
+        HandoverMode mode = request[Long.BYTES] != 0
+                ? HandoverMode.IMMEDIATE
+                : isPatient ? HandoverMode.PATIENT : HandoverMode.FORCED;
+        return begin(to == 0 ? null : new NodeId(to), mode).getBytes(StandardCharsets.UTF_8);
     }
 }

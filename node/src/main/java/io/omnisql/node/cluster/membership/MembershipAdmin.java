@@ -4,6 +4,7 @@ import io.omnisql.admin.JoinRequest;
 import io.omnisql.admin.MembershipView;
 import io.omnisql.admin.Promotion;
 import io.omnisql.admin.ReconfigureRequest;
+import io.omnisql.node.replication.HandoverMode;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ public interface MembershipAdmin {
     Reply reconfigure(ReconfigureRequest order);
 
     /** Transfers the leadership to this member, or to the most suitable one if {@code memberId} is null. An immediate one needs no checkpoint. */
-    Reply handOver(@Nullable Long memberId, boolean isImmediate);
+    Reply handOver(@Nullable Long memberId, HandoverMode mode);
 
     /** Changes the priority of a member; the members stay the same. */
     Reply prioritise(long memberId, int priority);

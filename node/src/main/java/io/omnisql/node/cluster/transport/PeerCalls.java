@@ -61,6 +61,7 @@ public interface PeerCalls {
         CONSOLE_REPORT(1),
         BACKUP(2),
         DAMAGE(3),
+        CLAIMS('C'),
         INSIGHTS('I'),
         LIMIT('L'),
         PREWARM('P'),

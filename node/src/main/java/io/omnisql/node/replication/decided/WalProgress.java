@@ -55,6 +55,9 @@ public final class WalProgress {
         /** See {@link RecordListener#message}. */
         default void message(int transaction, ByteBuffer content) {}
 
+        /** See {@link RecordListener#dropped}. */
+        default void dropped(ByteBuffer processIds, long index) {}
+
         /** See {@link DecidedWal.Listener#opened}. */
         default void opened(Term term) {}
 
@@ -231,6 +234,11 @@ public final class WalProgress {
         @Override
         public void message(int transaction, ByteBuffer content) {
             events.message(transaction, content);
+        }
+
+        @Override
+        public void dropped(ByteBuffer processIds) {
+            events.dropped(processIds, wal.index());
         }
 
         @Override

@@ -6,11 +6,11 @@ import io.omnisql.session.cluster.ClientSessions;
 import io.omnisql.session.cluster.Primary;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
@@ -28,22 +28,18 @@ final class ImmediateHandover {
 
     private final NodeLog log;
     private final LocalDatabase database;
-    private final Function<Primary, CompletionStage<Void>> hold;
+    private final Supplier<ClientSessions> sessions;
     private final Consumer<NodeId> planned;
     private final AtomicBoolean isRunning = new AtomicBoolean();
 
     /**
-     * @param hold see {@link ClientSessions#hold}
      * @param planned starts a handover with a clean stop, which alone keeps the rows of unlogged tables
      */
     ImmediateHandover(
-            NodeLog log,
-            LocalDatabase database,
-            Function<Primary, CompletionStage<Void>> hold,
-            Consumer<NodeId> planned) {
+            NodeLog log, LocalDatabase database, Supplier<ClientSessions> sessions, Consumer<NodeId> planned) {
         this.log = log;
         this.database = database;
-        this.hold = hold;
+        this.sessions = sessions;
         this.planned = planned;
     }
 
@@ -65,6 +61,7 @@ final class ImmediateHandover {
         if (!database.unlogged().mayHaveWork()) {
             finishTransactions(primary);
             if (!database.unlogged().mayHaveWork()) { // One of those transactions may have created such a table.
+                database.dismissClients(primary, Duration.ZERO);
                 transfer(primary, successor);
                 return;
             }
@@ -74,7 +71,10 @@ final class ImmediateHandover {
 
     private void finishTransactions(Primary primary) {
         try {
-            Blocking.await(hold.apply(primary), FINISH_MAX, "Transactions are open");
+            var _ = Blocking.await(
+                    sessions.get().settle(primary, new CompletableFuture<>(), FINISH_MAX),
+                    FINISH_MAX.plusSeconds(1),
+                    "Transactions are open");
             Blocking.await(primary.barrier(), FINISH_MAX, "WAL is undecided");
         } catch (IOException unfinished) {
             LOG.infof("The leader hands over before its work has ended: cause=%s", unfinished.getMessage());

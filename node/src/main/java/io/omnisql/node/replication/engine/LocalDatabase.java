@@ -25,6 +25,7 @@ import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.ControlFile;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.PrimaryTuning;
+import io.omnisql.session.cluster.ClientSessions;
 import io.omnisql.session.cluster.Primary;
 import io.omnisql.session.cluster.Standby;
 import io.omnisql.session.cluster.Term;
@@ -42,6 +43,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,7 @@ final class LocalDatabase implements Database {
     private static final Logger LOG = Logger.getLogger(LocalDatabase.class);
     private static final Duration SESSION_MAX = Duration.ofSeconds(30);
     private static final Duration TRANSACTIONS_MAX = Duration.ofSeconds(2);
+    private static final Duration DISMISSAL_MAX = Duration.ofSeconds(10);
     private static final Duration PREPARATION_MAX = Duration.ofSeconds(5);
     private static final Duration SHUTDOWN_POLL = Duration.ofSeconds(1);
     private static final int SHUTDOWN_POLLS_MAX = 45;
@@ -79,6 +82,7 @@ final class LocalDatabase implements Database {
     private volatile @Nullable Primary primary;
     private volatile @Nullable Standby standby;
     private volatile @Nullable RewindTunnel lastRewind;
+    private final AtomicReference<@Nullable SequenceValues> foundSequences = new AtomicReference<>();
     private volatile boolean hasAcceptedSessions;
     private volatile boolean isHung;
     private volatile boolean isForwarding;
@@ -103,8 +107,8 @@ final class LocalDatabase implements Database {
         /** The standby has replayed up to this position. */
         void replayed(long position);
 
-        /** See {@link ClientSessions#hold}. */
-        CompletionStage<Void> hold(Primary primary);
+        /** The sessions of clients. */
+        ClientSessions sessions();
     }
 
     LocalDatabase(
@@ -514,6 +518,31 @@ final class LocalDatabase implements Database {
         return servedRewinds.get() > 0;
     }
 
+    /** Does a step of {@link #shutDown} ahead, for a caller that will make the clients wait before that. */
+    void findSequences() {
+        foundSequences.set(SequenceValues.find(server.queries()));
+    }
+
+    /** Gives the transactions that cannot continue this long, and ends all sessions. The term must end afterwards. */
+    void dismissClients(Primary leaving, Duration patience) {
+        ClientSessions sessions = listener.sessions();
+        try {
+            Blocking.await(
+                            sessions.settle(leaving, new CompletableFuture<>(), patience),
+                            patience.plus(DISMISSAL_MAX),
+                            "The sessions are unknown")
+                    .forEach(session -> LOG.warnf(
+                            "The handover ends a transaction that cannot continue: %s", session.description()));
+        } catch (IOException e) {
+            LOG.infof("The handover waits no longer for transactions: cause=%s", e.getMessage());
+        }
+        try {
+            Blocking.await(sessions.dismiss(leaving), DISMISSAL_MAX, "The sessions have not ended");
+        } catch (IOException e) {
+            LOG.infof("The sessions end as in a failover: cause=%s", e.getMessage());
+        }
+    }
+
     @Override
     public boolean shutDown() throws IOException {
         Primary admitted = primary;
@@ -524,12 +553,9 @@ final class LocalDatabase implements Database {
             } catch (IOException slow) {
                 LOG.info("A checkpoint still runs; the primary stops nevertheless");
             }
-            sequences = SequenceValues.find(server.queries());
-            try {
-                Blocking.await(listener.hold(admitted), TRANSACTIONS_MAX, "Transactions are open");
-            } catch (IOException open) {
-                LOG.info("Transactions are still open; the primary stops nevertheless and rolls them back");
-            }
+            sequences = Objects.requireNonNullElseGet(
+                    foundSequences.getAndSet(null), () -> SequenceValues.find(server.queries()));
+            dismissClients(admitted, TRANSACTIONS_MAX);
         }
         endTerm();
         withdrawStandby();

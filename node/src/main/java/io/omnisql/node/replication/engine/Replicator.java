@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.engine;
 
+import io.omnisql.admin.SessionList;
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.concurrent.Timers;
@@ -16,6 +17,7 @@ import io.omnisql.node.log.replica.FlushTimes;
 import io.omnisql.node.log.replica.ReplicaListener;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.replication.Activity;
+import io.omnisql.node.replication.HandoverMode;
 import io.omnisql.node.replication.damage.CheckSettings;
 import io.omnisql.node.replication.damage.DamageChecks;
 import io.omnisql.node.replication.damage.RunningCheck;
@@ -46,6 +48,7 @@ import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.cluster.Standby;
 import io.omnisql.session.cluster.Term;
 import io.omnisql.session.cluster.WatchedWrite;
+import io.omnisql.session.grace.TermHistory;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;
@@ -83,6 +86,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     private final Parts parts;
     private final WatchedWrites writes = new WatchedWrites();
+    private final TermHistory terms = new TermHistory();
     private final CatalogVersion catalog = new CatalogVersion();
     private final StandbyReports reports = new StandbyReports();
     private final AppliedIndex appliedIndex = new AppliedIndex(WAITERS_MAX);
@@ -95,6 +99,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final BackgroundChecks checks;
     private final ReplicationReport report;
     private final ImmediateHandover immediate;
+    private final PlannedHandover planned;
     private final Resignation resignation;
     private final Leadership leadership;
     private final Reads reads;
@@ -108,6 +113,8 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final Periodic periodic = new Periodic();
     private volatile @Nullable ClientSessions sessions;
 
+    private volatile @Nullable Term latestTerm;
+    private volatile @Nullable Term formerTerm;
     private volatile boolean isClosed;
     private boolean wasWithheld; // Only the ticking thread uses it.
 
@@ -171,8 +178,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                 System.nanoTime());
         this.checks = new BackgroundChecks(parts, log, database, machine);
         this.report = new ReplicationReport(parts, machine, database, progress, writes, checks);
-        this.immediate = new ImmediateHandover(
-                log, database, primary -> Objects.requireNonNull(sessions).hold(primary), machine::handOver);
+        this.immediate = new ImmediateHandover(log, database, this::sessions, machine::handOver);
+        this.planned = new PlannedHandover(database, this::sessions, successor -> {
+            machine.handOver(successor);
+            wake();
+        });
         this.resignation = new Resignation(parts, database, machine, immediate, reports);
         this.leadership = new Leadership(parts, log, database, machine, reports, checks.collations(), resignation);
         this.reads = new Reads(parts.replica, appliedIndex, parts.peers, parts.askedMembers, WAITERS_MAX);
@@ -180,6 +190,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         this.visibleReads = new VisibleReads(reads, appliedIndex, database);
         this.rewinds = new RewindSource(parts.loop.owner(), database, checks.damage());
         this.clocks = new MemberClocks(parts.self, this::members, parts.peers, parts.dataFolder);
+        noteTerm();
         stored.replay(progress);
         appliedIndex.advance(progress.applied().index());
     }
@@ -263,6 +274,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     @Override
     public void decided(long from, List<Entry> entries) {
+        noteTerm();
         LogPoint before = progress.decided().point();
         progress.add(from, entries);
         logAdvanced();
@@ -274,6 +286,20 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         if (before.epoch() != decided.point().epoch()) {
             wake();
         }
+    }
+
+    /** The start of the term may lie before the base of the log, or a snapshot. */
+    private void noteTerm() {
+        WalProgress.Stage decided = progress.decided();
+        Term term = decided.point().term();
+        if (term != null) {
+            terms.within(term.id(), decided.index());
+            latestTerm = term;
+        }
+    }
+
+    private ClientSessions sessions() {
+        return Objects.requireNonNull(sessions);
     }
 
     /** Lets the primary's commits return as far as the log is decided. */
@@ -353,6 +379,12 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                 primary.committed(transaction);
             }
             writes.committed(transaction, index);
+            terms.committed(index);
+        }
+
+        @Override
+        public void dropped(ByteBuffer processIds, long index) {
+            terms.dropped(processIds, index);
         }
 
         @Override
@@ -368,11 +400,15 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         @Override
         public void opened(Term opened) {
             writes.opened(opened);
+            terms.opened(opened.id());
+            formerTerm = opened.equals(latestTerm) ? formerTerm : latestTerm;
+            latestTerm = opened;
         }
 
         @Override
         public void skipped() {
             writes.giveUp();
+            terms.skipped();
         }
     }
 
@@ -398,8 +434,8 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         }
 
         @Override
-        public CompletionStage<Void> hold(Primary primary) {
-            return Objects.requireNonNull(sessions).hold(primary);
+        public ClientSessions sessions() {
+            return Replicator.this.sessions();
         }
     }
 
@@ -473,10 +509,15 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     }
 
     /** Starts a planned handover to this member, or to the best one. Returns false if no such member can run the primary, or after an obstacle. */
-    public boolean handOver(@Nullable NodeId to, boolean isImmediate) {
+    public boolean handOver(@Nullable NodeId to, HandoverMode mode) {
         Optional<NodeId> successor = log.successor(to)
                 .filter(member -> !repairsAnchor(member) && handoverObstacle().isEmpty());
-        successor.ifPresent(isImmediate ? immediate::begin : machine::handOver);
+        successor.ifPresent(
+                switch (mode) {
+                    case PATIENT -> planned::request;
+                    case FORCED -> machine::handOver;
+                    case IMMEDIATE -> immediate::begin;
+                });
         wake();
         return successor.isPresent();
     }
@@ -484,6 +525,17 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     /** What a planned handover from this leader would lose; empty if nothing. Never blocks. */
     public Optional<String> handoverObstacle() {
         return database.obstacle();
+    }
+
+    /** The sessions for which a requested handover waits now. Never blocks. */
+    public List<SessionList.Session> handoverDelays() {
+        return planned.delays();
+    }
+
+    /** Whether this peer has led the term before the latest, and has not said that it has stopped its primary. */
+    public boolean isLostLeader(NodeId peer) {
+        Term former = formerTerm;
+        return former != null && former.node().equals(peer) && !log.isReportedAsEnded(former);
     }
 
     /** A planned handover waits for such a member, because it would lose slots. */
@@ -607,6 +659,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     @Override
     public long catalogVersion() {
         return catalog.at(appliedIndex.get(), database.running());
+    }
+
+    @Override
+    public TermHistory terms() {
+        return terms;
     }
 
     @Override

@@ -14,15 +14,21 @@ import io.omnisql.session.cluster.WatchedWrite;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +60,7 @@ public final class RunningPrimary implements AutoCloseable {
     private final Rounds visibilityChecks;
     private final AtomicReference<@Nullable CompletableFuture<Void>> capacity = new AtomicReference<>();
     private final AtomicBoolean barrierNeedsIds = new AtomicBoolean();
+    private final BlockingQueue<Integer> drops = new LinkedBlockingQueue<>();
     private final Object endChanged = new Object();
     private volatile @Nullable WalStream stream;
     private volatile @Nullable EarlyReader reader;
@@ -93,6 +100,9 @@ public final class RunningPrimary implements AutoCloseable {
      * A primary whose WAL stays undecided may be deposed. pg_rewind then needs the last decided checkpoint, which the next one would remove.
      */
     private void tune() {
+        if (isPreparingShutdown()) {
+            return;
+        }
         WalStream current = stream;
         boolean isStalled = (current == null || flushedAtLastTuning == 0)
                 ? server.tuning().keepsAllWal()
@@ -111,11 +121,19 @@ public final class RunningPrimary implements AutoCloseable {
     /** Starts the {@link ShutdownPreparation} at the first call. Completes when that has ended, also without success. */
     public synchronized CompletableFuture<Void> prepareShutdown() {
         if (preparation == null) {
-            tuning.close();
             preparation = CompletableFuture.runAsync(
                     new ShutdownPreparation(server), Thread.ofVirtual().name("shutdown-preparation")::start);
         }
         return preparation.copy();
+    }
+
+    /** The primary goes on after all. A later stop is prepared anew. */
+    public synchronized void cancelShutdown() {
+        preparation = preparation == null || preparation.isDone() ? null : preparation;
+    }
+
+    private synchronized boolean isPreparingShutdown() {
+        return preparation != null;
     }
 
     /** Appends the WAL from this position on in this epoch, instead of the previous one. */
@@ -269,14 +287,27 @@ public final class RunningPrimary implements AutoCloseable {
         if (barrierNeedsIds.getAndSet(false)) {
             AssignedIds.log(session);
         }
-        long position = Lsn.parse(
-                session.single("SELECT pg_logical_emit_message(false, $1, ''::text, true)", WatchedWrite.PREFIX));
+        long position;
+        do {
+            position = Lsn.parse(session.single(
+                    "SELECT pg_logical_emit_message(false, $1, decode($2, 'hex'), true)",
+                    WatchedWrite.PREFIX,
+                    takeDrops()));
+        } while (!drops.isEmpty());
         synchronized (endChanged) {
             while (end < position || flushedPosition() < position) { // A barrier also proves that the WAL sender works.
                 endChanged.wait();
             }
         }
         waitsCutShort = known;
+    }
+
+    private String takeDrops() {
+        List<Integer> taken = new ArrayList<>();
+        drops.drainTo(taken, WatchedWrite.CONTENT_BYTES_MAX / Integer.BYTES);
+        return taken.stream()
+                .map(processId -> HexFormat.of().toHexDigits(processId))
+                .collect(Collectors.joining());
     }
 
     private void wakeBarrier() {
@@ -379,6 +410,12 @@ public final class RunningPrimary implements AutoCloseable {
         @Override
         public CompletionStage<Void> barrierWithIds() {
             barrierNeedsIds.set(true); // The round that takes it is the caller's, or an earlier one.
+            return barriers.request();
+        }
+
+        @Override
+        public CompletionStage<Void> barrierWithDrop(int processId) {
+            drops.add(processId); // The round that takes it is the caller's, or an earlier one.
             return barriers.request();
         }
 

@@ -19,6 +19,9 @@ public interface RecordListener {
     /** The transaction that has just committed may have changed a catalog. */
     default void catalogChanged() {}
 
+    /** A barrier has logged these process ids, which may be none. See {@code Primary.barrierWithDrop}. */
+    default void dropped(ByteBuffer processIds) {}
+
     /** The files of a relation were shortened. The database of a shared catalog is 0. */
     default void truncated(int database, int fileNumber) {}
 

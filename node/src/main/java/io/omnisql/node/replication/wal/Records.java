@@ -166,7 +166,7 @@ final class Records {
 
     private static boolean needsBody(ByteBuffer header) {
         return switch (resourceManager(header)) {
-            case LOGICAL_MESSAGE -> transaction(header) != 0 && length(header) <= MESSAGE_RECORD_BYTES_MAX;
+            case LOGICAL_MESSAGE -> length(header) <= MESSAGE_RECORD_BYTES_MAX;
             case STORAGE -> operation(header) == TRUNCATE && length(header) <= TRUNCATE_RECORD_BYTES_MAX;
             case TRANSACTION -> isCommitWithParts(header) && length(header) <= COMMIT_RECORD_BYTES_MAX;
             default -> false;
@@ -247,13 +247,14 @@ final class Records {
 
     private static Consumer<RecordListener> message(int transaction, ByteBuffer data) {
         boolean isTransactional = data.get(4) != 0;
-        if (!isTransactional
-                || data.getLong(8) != PREFIX.length
+        if (data.getLong(8) != PREFIX.length
                 || !data.slice(MESSAGE_HEADER_BYTES, PREFIX.length).equals(ByteBuffer.wrap(PREFIX))) {
             return _ -> {};
         }
         ByteBuffer content = data.position(MESSAGE_HEADER_BYTES + PREFIX.length).slice();
-        return listener -> listener.message(transaction, content);
+        return isTransactional
+                ? listener -> listener.message(transaction, content)
+                : listener -> listener.dropped(content);
     }
 
     /** These records refer to no pages: before the main data they can only name an origin and a top-level transaction. */

@@ -249,7 +249,7 @@ class ConsoleIT {
             JsonNode client = activity.at("/clients/0");
             assertThat(client.path("node").asInt()).isEqualTo(other.id());
             assertThat(client.path("clientAddress").asString()).isEqualTo("127.0.0.1");
-            assertThat(client.path("pinReason").asString()).isEqualTo("resources");
+            assertThat(client.path("pinReason").asString()).isEqualTo("advisory_locks");
             AWAIT.until(() -> page.done("api/cluster", null)
                     .findValuesAsString("pinnedSessions")
                     .contains("1"));

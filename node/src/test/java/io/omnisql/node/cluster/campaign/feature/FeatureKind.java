@@ -25,7 +25,9 @@ public enum FeatureKind {
     /** They send much, read little and wait. */
     GREEDY_CLIENTS,
     /** The run ends at the limit. */
-    TRANSACTION_IDS_NEAR_THEIR_LIMIT;
+    TRANSACTION_IDS_NEAR_THEIR_LIMIT,
+    /** Clients compete for locks, and listen. */
+    CONTENDERS;
 
     /** Creates the feature, which keeps its files in this folder of the run. */
     public Feature create(Path folder) {
@@ -45,6 +47,7 @@ public enum FeatureKind {
             case SMALL_WAL -> new SmallWal();
             case REGRESSION_SCRIPTS -> new RegressionScripts(folder);
             case PRESSURE -> new Pressure();
+            case CONTENDERS -> new Contenders();
             case GREEDY_CLIENTS -> new GreedyWaves();
             case TRANSACTION_IDS_NEAR_THEIR_LIMIT -> new TransactionIdLimit();
         };
