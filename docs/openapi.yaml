@@ -578,6 +578,7 @@ components:
       properties:
         memberId: {type: integer, format: int64, description: "Default: the most advanced follower."}
         immediate: {type: boolean, description: "Stop the primary without a checkpoint. Default: false."}
+        force: {type: boolean, description: "End the transactions that cannot continue at the next leader. Default: false."}
     LeadershipResult:
       type: object
       properties:
@@ -850,6 +851,7 @@ components:
         loginPid: {type: [integer, "null"], format: int32, description: The process id that the client has got at its login.}
         loginNode: {type: [integer, "null"], format: int64, description: The node at whose PostgreSQL it still has the backend of that id.}
         lastNode: {type: [integer, "null"], format: int64, description: The node at whose PostgreSQL its latest request runs or has run.}
+        delaysHandover: {type: [boolean, "null"], description: Whether it has work under way that would probably not continue at the next leader.}
     SessionGap:
       type: object
       properties:
