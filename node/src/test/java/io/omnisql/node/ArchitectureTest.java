@@ -1,7 +1,7 @@
 package io.omnisql.node;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -86,8 +86,8 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(ROOT, ROOT + ".api..", ROOT + ".runtime..")
             .should()
-            .dependOnClassesThat(
-                    resideInAPackage("io.omnisql.session..").and(resideOutsideOfPackage("io.omnisql.session.cluster")));
+            .dependOnClassesThat(resideInAPackage("io.omnisql.session..")
+                    .and(resideOutsideOfPackages("io.omnisql.session.cluster", "io.omnisql.session.grace")));
 
     @ArchTest
     static final ArchRule API = usesOnlyEarlierParts("api");

@@ -3,7 +3,6 @@ package io.omnisql.cli.command;
 import io.omnisql.admin.LeadershipRequest;
 import io.omnisql.admin.SessionList;
 import io.omnisql.admin.client.AdminClient;
-import io.omnisql.admin.client.AdminException;
 import io.omnisql.admin.client.Json;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.cli.cluster.Survey;
@@ -64,7 +63,8 @@ final class LeaderCommand implements Runnable {
                             names = "--wait",
                             paramLabel = "SECONDS",
                             defaultValue = "300",
-                            description = "Give up if they last about this long. Default: ${DEFAULT-VALUE}.")
+                            description =
+                                    "Give up if they last this long, rounded up to 15 s. Default: ${DEFAULT-VALUE}.")
                     int waitSeconds) {
         Survey survey = invocation.survey();
         Long memberId = member == null ? null : Long.valueOf(Survey.memberId(invocation.cluster(), member));
@@ -84,7 +84,7 @@ final class LeaderCommand implements Runnable {
         while (true) {
             try {
                 return handOver.getAsLong();
-            } catch (AdminException.Refused refused) {
+            } catch (Failure refused) {
                 if (!refused.code().equals(LeadershipRequest.OPEN_WORK) || System.nanoTime() - deadlineNanos >= 0) {
                     throw refused;
                 }
@@ -101,7 +101,7 @@ final class LeaderCommand implements Runnable {
                     .min(Comparator.comparing(session -> Objects.requireNonNullElse(session.statementMillis(), 0L)))
                     .ifPresent(oldest -> progress.show("Waiting for " + oldest.description()
                             + (delays.size() > 1 ? " and " + (delays.size() - 1) + " more" : "")));
-        } catch (AdminException unavailable) {
+        } catch (Failure unavailable) {
             progress.show("Waiting for the handover");
         }
     }

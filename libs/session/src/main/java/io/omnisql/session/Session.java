@@ -265,7 +265,9 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
                 primary != null && primary.server().isCurrent() && state.stake().isOfBackend();
         return !(current instanceof Closed)
                 && !isSettled
-                && (state.canReclaim() || (transaction().status() == 'T' && runner.hasBlockToClaim()));
+                && (state.canReclaim()
+                        || state.stake().lacksHoldings()
+                        || (transaction().status() == 'T' && runner.hasBlockToClaim()));
     }
 
     private void checkClaim() {
@@ -757,14 +759,15 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
         if (hasNewLock || (target.site() == Site.LEADER && state.holdings().hasLocks())) {
             lockGuard.doubt();
         }
-        if (pin != null && state.stake().isOfBackend() && !mayReclaimFrom(target, loss)) {
+        boolean isNews = state.stake().isOfBackend();
+        if (isNews && pin != null && !(state.canReclaim() && mayClaimFrom(target, loss))) {
             end(Errors.stateLost(pin));
-        } else if (hasNewLock) {
+        } else if (isNews && hasNewLock && !(transaction().status() == 'T' && mayClaimFrom(target, loss))) {
             end(Errors.stateLost(new Pin(Pin.Reason.ADVISORY_LOCKS)));
         } else if (state.hasUnsurveyedCommitAt(target)) {
             end(Errors.SETTINGS_LOST);
         } else {
-            state.lost(target);
+            state.lost(target, hasNewLock);
             if (current instanceof Busy busy) {
                 busy.execution.lost(target, loss);
             }
@@ -772,9 +775,8 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     }
 
     /** If a request may have released a lock, the next holder may have had its answer, and wins. */
-    private boolean mayReclaimFrom(Target target, Target.Loss loss) {
-        return state.canReclaim()
-                && target.claim(listens()) != null
+    private boolean mayClaimFrom(Target target, Target.Loss loss) {
+        return target.claim(listens()) != null
                 && (loss.parting() == Control.Parting.KEPT_IDLE || !state.mayHaveReleased());
     }
 

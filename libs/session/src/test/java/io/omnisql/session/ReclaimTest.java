@@ -124,6 +124,39 @@ class ReclaimTest {
         assertThat(first.query("COMMIT")).isEqualTo("C[COMMIT] Z[I]");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sessionLockOfAnOpenBlockAndItsWaiterGoOn(boolean isPlanned) throws IOException, SQLException {
+        WireClient holder = fixture.open();
+        WireClient waiter = fixture.open(LEADER);
+        holder.run("BEGIN", LOCK);
+        waiter.run("BEGIN");
+        waiter.start(LOCK);
+        for (int change = 0; change < 2; change++) {
+            fixture.awaitBlocked(1);
+            changeLeader(isPlanned);
+            assertThat(holder.value("SELECT 1")).isEqualTo("1");
+            assertThat(waiter.isSilentFor(MOMENT) ? "" : waiter.answer()).isEmpty();
+        }
+        fixture.awaitBlocked(1);
+
+        holder.run("ROLLBACK");
+        assertThat(holder.value("SELECT pg_advisory_unlock(1)")).isEqualTo("t");
+
+        assertThat(waiter.answer()).endsWith("C[SELECT 1] Z[T]");
+    }
+
+    @Test
+    void sessionEndsIfTheBlockThatTookItsLockIsNotReplayed() throws IOException, SQLException {
+        WireClient holder = fixture.open();
+        holder.run("BEGIN", LOCK);
+        endTerm(false);
+
+        holder.start("ROLLBACK");
+
+        assertEnded(holder);
+    }
+
     @Test
     void claimAfterTheGracePeriodIsRefused() throws IOException, SQLException {
         WireClient late = fixture.open();
@@ -327,6 +360,17 @@ class ReclaimTest {
         changeLeader(true);
 
         assertThat(client.answer()).startsWith("E[57P01").contains(reason);
+    }
+
+    @Test
+    void transactionThatEndsSoonIsNoLastingWork() throws IOException {
+        WireClient report = fixture.open();
+        report.run("BEGIN ISOLATION LEVEL REPEATABLE READ", "TABLE other");
+
+        var work = cluster.server(LEADER).lastingWork(cluster.primary()).toCompletableFuture();
+        report.run("SELECT pg_sleep(0.8); COMMIT");
+
+        assertThat(work.join()).isEmpty();
     }
 
     @Test

@@ -519,8 +519,8 @@ class ScriptedClusterTest {
         @ValueSource(
                 strings = {
                     "CREATE TEMP TABLE scratch ()",
-                    "BEGIN; SELECT take_lock()",
-                    "BEGIN; SELECT pg_advisory_lock(2)",
+                    "BEGIN; SELECT take_lock(), random()",
+                    "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT pg_advisory_lock(2)",
                     "DECLARE held CURSOR WITH HOLD FOR SELECT 1"
                 })
         void sessionWithStateOnTheLeaderEnds(String sql) throws Exception {

@@ -1,5 +1,6 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.admin.HandoverMode;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.file.DurableFile;
 import io.omnisql.node.cluster.membership.ClusterBootstrap;
@@ -12,7 +13,6 @@ import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.cluster.transport.DiscoveryService;
 import io.omnisql.node.cluster.transport.TransportSettings;
 import io.omnisql.node.migration.Migration;
-import io.omnisql.node.replication.HandoverMode;
 import io.omnisql.node.restore.ClusterRestore;
 import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.recovery.RecoveryOrder;

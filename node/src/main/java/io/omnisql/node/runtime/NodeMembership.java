@@ -2,6 +2,7 @@ package io.omnisql.node.runtime;
 
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.DrainState;
+import io.omnisql.admin.HandoverMode;
 import io.omnisql.admin.JoinRequest;
 import io.omnisql.admin.Member;
 import io.omnisql.admin.MembershipView;
@@ -17,7 +18,6 @@ import io.omnisql.node.cluster.membership.ReaderId;
 import io.omnisql.node.cluster.membership.Reconfiguration;
 import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.cluster.membership.SurvivorCheck;
-import io.omnisql.node.replication.HandoverMode;
 import io.omnisql.node.restore.StandbyState;
 import java.io.IOException;
 import java.time.Duration;

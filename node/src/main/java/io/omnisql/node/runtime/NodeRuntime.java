@@ -1,5 +1,6 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.admin.HandoverMode;
 import io.omnisql.admin.SessionList;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.file.TextFile;
@@ -31,7 +32,6 @@ import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.log.storage.WalSettings;
 import io.omnisql.node.log.storage.WriteAheadLog;
 import io.omnisql.node.migration.Migration;
-import io.omnisql.node.replication.HandoverMode;
 import io.omnisql.node.replication.engine.Bootstrap;
 import io.omnisql.node.replication.engine.LimitCalls;
 import io.omnisql.node.replication.engine.Replicator;

@@ -9,6 +9,7 @@ import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.session.grace.TermHistory;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +104,11 @@ public interface Replication {
     /** What this node's log says about the present term and the one before. Only a node that can lead needs that. */
     default TermHistory terms() {
         return new TermHistory();
+    }
+
+    /** How long the members wait for a silent leader; zero for a node that cannot lead. */
+    default Duration electionTimeout() {
+        return Duration.ZERO;
     }
 
     /** The members' servers at which this node's sessions read; null unless it is a gateway. */

@@ -3,6 +3,7 @@ package io.omnisql.session.execution;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.sql.Pin;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.session.leader.Control;
@@ -97,7 +98,7 @@ public final class Reclaim {
         if (needsClaim) {
             stake.beginAttempt();
         }
-        if (needsClaim && stake.claim() == null) {
+        if ((needsClaim && stake.claim() == null) || (block == null && stake.dependsOnBlock())) {
             finish(failure(), false);
         } else {
             prepare(false);
@@ -143,9 +144,8 @@ public final class Reclaim {
     }
 
     private Result failure() {
-        return stake.lacksHoldings()
-                ? new Fatal(Errors.stateLost(Objects.requireNonNull(state.pin())))
-                : new WithoutBlock();
+        Pin pin = Objects.requireNonNullElse(state.pin(), new Pin(Pin.Reason.ADVISORY_LOCKS));
+        return stake.lacksHoldings() ? new Fatal(Errors.stateLost(pin)) : new WithoutBlock();
     }
 
     /** @param isUnreachable whether the primary has just failed it */
@@ -199,9 +199,10 @@ public final class Reclaim {
         }
         return block.runAt(target, needsClaim)
                 .<Result>map(idleLeft -> new Continued(target, idleLeft))
-                .recover(cause -> stake.lacksHoldings() && !(cause instanceof BlockLimits.Expired)
-                        ? rollBack(target)
-                        : Future.failedFuture(cause));
+                .recover(cause ->
+                        stake.lacksHoldings() && !stake.dependsOnBlock() && !(cause instanceof BlockLimits.Expired)
+                                ? rollBack(target)
+                                : Future.failedFuture(cause));
     }
 
     private Future<Result> rollBack(Target target) {

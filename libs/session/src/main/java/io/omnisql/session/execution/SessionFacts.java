@@ -79,7 +79,6 @@ record SessionFacts(
         return journal.settings() != null
                 && !journal.hasPortal()
                 && !state.keepsSnapshots()
-                && !state.mayHaveNewLock()
                 && Repetition.isLikelyToMatch(executed, code(Site.LEADER).behind(executed));
     }
 

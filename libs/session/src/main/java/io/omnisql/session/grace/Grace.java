@@ -8,19 +8,23 @@ import org.jspecify.annotations.Nullable;
  * do not conflict, so claims need no order. Times are nanoseconds. Not thread-safe.
  */
 public final class Grace {
-    /** It ends when no claim has made progress for this long, so that a silent node or a slow replay does not hold up all others. */
-    public static final Duration SILENCE_MAX = Duration.ofSeconds(1);
 
-    /** It ends after this time in any case. A session waits longer for a new backend. */
-    public static final Duration LENGTH_MAX = Duration.ofSeconds(4);
+    /** It ends after this time in any case. A login waits longer. */
+    public static final Duration LENGTH_MAX = Duration.ofSeconds(8);
 
     private final @Nullable FormerTerm former;
+    private final Duration silenceMax;
     private final long beginNanos;
     private long progressNanos;
     private boolean isOver;
 
-    /** Without a former term no claim can be judged, so the period is over at once. */
-    public Grace(@Nullable FormerTerm former, long nowNanos) {
+    /**
+     * Without a former term no claim can be judged, so the period is over at once.
+     *
+     * @param silenceMax it ends when no claim has made progress for this long, so that a silent node or a slow replay does not hold up all others
+     */
+    public Grace(@Nullable FormerTerm former, Duration silenceMax, long nowNanos) {
+        this.silenceMax = silenceMax;
         this.former = former;
         this.beginNanos = nowNanos;
         this.progressNanos = nowNanos;
@@ -47,7 +51,7 @@ public final class Grace {
 
     /** Whether all sessions may work. That never changes back. */
     public boolean isOver(long nowNanos) {
-        isOver |= nowNanos - progressNanos >= SILENCE_MAX.toNanos() || nowNanos - beginNanos >= LENGTH_MAX.toNanos();
+        isOver |= nowNanos - progressNanos >= silenceMax.toNanos() || nowNanos - beginNanos >= LENGTH_MAX.toNanos();
         return isOver;
     }
 }

@@ -3,6 +3,9 @@ package io.omnisql.session.leader;
 import io.omnisql.session.grace.Claim;
 import io.omnisql.session.grace.FormerTerm;
 import io.omnisql.session.grace.Grace;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class GracePeriod {
     private static final Logger LOG = Logger.getLogger(GracePeriod.class);
     private static final long CHECK_MILLIS = 20;
+    private static final Duration SILENCE_MIN = Duration.ofSeconds(1);
 
     private final long beginNanos = System.nanoTime();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
@@ -20,8 +24,9 @@ final class GracePeriod {
     private int admitted;
     private int completed;
 
-    GracePeriod(@Nullable FormerTerm former) {
-        this.grace = new Grace(former, beginNanos);
+    /** The election timeout tells how long a healthy node may be silent in this cluster. */
+    GracePeriod(@Nullable FormerTerm former, Duration electionTimeout) {
+        this.grace = new Grace(former, Collections.max(List.of(SILENCE_MIN, electionTimeout)), beginNanos);
     }
 
     /** Lets it end when the nodes have no claims left, or at its bound. */

@@ -225,7 +225,7 @@ public final class PrimarySessions implements ClientSessions {
 
     private void begin(Primary primary) {
         var commits = new AsynchronousCommits(primary, replication.queries());
-        var grace = new GracePeriod(replication.terms().before(primary.term().id()));
+        var grace = new GracePeriod(replication.terms().before(primary.term().id()), replication.electionTimeout());
         Set<PrimaryLink> links = ConcurrentHashMap.newKeySet();
         tenure = new Tenure(
                 replication, primary, new Handover(), commits, grace, new Drops(primary), new Listeners(), links);

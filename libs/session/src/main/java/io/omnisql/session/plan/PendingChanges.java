@@ -143,11 +143,12 @@ public final class PendingChanges {
 
     /** Whether a statement, or code that it has reached, names a change of the session. */
     public boolean isKnown() {
-        return has(Trait.SETTINGS)
-                || has(Trait.OWN_SETTINGS)
-                || has(Trait.RESETS)
-                || has(Trait.RESOURCES)
-                || has(Trait.CREATES);
+        return has(Trait.RESOURCES) || isKnownBesideResources();
+    }
+
+    /** The same without locks, channels, cursors and objects that are called temporary. */
+    public boolean isKnownBesideResources() {
+        return has(Trait.SETTINGS) || has(Trait.OWN_SETTINGS) || has(Trait.RESETS) || has(Trait.CREATES);
     }
 
     /** Whether only PostgreSQL can tell if the session has got state that cannot be copied. */

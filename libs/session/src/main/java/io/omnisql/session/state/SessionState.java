@@ -505,9 +505,9 @@ public final class SessionState {
     }
 
     /** A target has ended, and the session goes on. */
-    public void lost(Target target) {
+    public void lost(Target target, boolean blockHadSessionLocks) {
         if (target.site() == Site.LEADER) {
-            stake.lost(target.claim(!holdings.channels().isEmpty()), holder == Site.LEADER);
+            stake.lost(target.claim(!holdings.channels().isEmpty()), holder == Site.LEADER, blockHadSessionLocks);
         } else if (holder == Site.STANDBY) {
             holder = null;
             holdings = Holdings.NONE;
@@ -630,7 +630,8 @@ public final class SessionState {
         pending.lookUpDeferred(read);
         adoptPin(target);
         isStateLost |= target.loss() != null && stake.lacksHoldings() && pending.mayHaveReleased();
-        if (target.loss() != null && !pending.isKnown()) {
+        // The words of a lost block name its locks too. Those come back with its replay, or the session ends.
+        if (target.loss() != null && !(stake.dependsOnBlock() ? pending.isKnownBesideResources() : pending.isKnown())) {
             pending.clear();
         }
         return Objects.requireNonNullElse(survey(target), Future.succeededFuture(List.of()));

@@ -7,13 +7,15 @@ import org.jspecify.annotations.Nullable;
 public final class Stake {
     private @Nullable Claim claim;
     private boolean lacksHoldings;
+    private boolean dependsOnBlock;
     private boolean isReclaiming;
 
     /** A backend that has not got all of it back yet gives no claim of its own. */
-    void lost(@Nullable Claim ofBackend, boolean hadHoldings) {
+    void lost(@Nullable Claim ofBackend, boolean hadHoldings, boolean blockHadSessionLocks) {
         if (isOfBackend()) {
             claim = ofBackend;
-            lacksHoldings = hadHoldings;
+            lacksHoldings = hadHoldings || blockHadSessionLocks;
+            dependsOnBlock = blockHadSessionLocks;
         }
     }
 
@@ -30,6 +32,11 @@ public final class Stake {
     /** Whether the session has advisory locks or channels, but no backend that has them. It must run no request then. */
     public boolean lacksHoldings() {
         return lacksHoldings;
+    }
+
+    /** Whether the lost block has taken some of those locks, so that only its replay brings them back. */
+    public boolean dependsOnBlock() {
+        return lacksHoldings && dependsOnBlock;
     }
 
     /** Whether an attempt to take it all up again has begun, and has not ended. */

@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
  * model knows who has really had the lock, and what was really notified.
  */
 public final class GraceSimulation {
+    static final Duration SILENCE = Duration.ofSeconds(1);
     private static final int STEPS = 3_000;
 
     private final SplittableRandom random;
     private final List<Session> sessions = new ArrayList<>();
     private final List<TermHistory> nodes = new ArrayList<>(List.of(new TermHistory(), new TermHistory()));
-    private Grace grace = new Grace(null, 0);
+    private Grace grace = new Grace(null, SILENCE, 0);
     private long term = 1;
     private long termBeginNanos;
     private long index = 1;
@@ -200,7 +201,7 @@ public final class GraceSimulation {
         term++;
         append(node -> node.opened(term));
         termBeginNanos = nanos;
-        grace = new Grace(nodes.get(random.nextInt(nodes.size())).before(term), nanos);
+        grace = new Grace(nodes.get(random.nextInt(nodes.size())).before(term), SILENCE, nanos);
     }
 
     private void append(Consumer<TermHistory> entry) {

@@ -27,8 +27,8 @@ class GraceSimulationTest {
 
     @Test
     void claimsThatMakeProgressProlongThePeriodUpToItsBound() {
-        var grace = new Grace(new FormerTerm(1, 0, 0, Map.of()), 0);
-        for (long now = 0; now < Grace.LENGTH_MAX.toNanos(); now += Grace.SILENCE_MAX.toNanos() / 2) {
+        var grace = new Grace(new FormerTerm(1, 0, 0, Map.of()), GraceSimulation.SILENCE, 0);
+        for (long now = 0; now < Grace.LENGTH_MAX.toNanos(); now += GraceSimulation.SILENCE.toNanos() / 2) {
             assertThat(grace.proceed(now)).isTrue();
         }
         assertThat(grace.proceed(Grace.LENGTH_MAX.toNanos())).isFalse();

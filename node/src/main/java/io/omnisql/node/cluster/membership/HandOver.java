@@ -1,9 +1,9 @@
 package io.omnisql.node.cluster.membership;
 
+import io.omnisql.admin.HandoverMode;
 import io.omnisql.admin.LeadershipRequest;
 import io.omnisql.admin.SessionList;
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.replication.HandoverMode;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 package io.omnisql.node.cluster.membership;
 
+import io.omnisql.admin.HandoverMode;
 import io.omnisql.admin.JoinRequest;
 import io.omnisql.admin.MembershipView;
 import io.omnisql.admin.Promotion;
 import io.omnisql.admin.ReconfigureRequest;
-import io.omnisql.node.replication.HandoverMode;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 

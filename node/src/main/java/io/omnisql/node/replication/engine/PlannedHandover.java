@@ -8,6 +8,7 @@ import io.omnisql.session.cluster.ClientSessions;
 import io.omnisql.session.cluster.Primary;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,8 +29,10 @@ final class PlannedHandover {
     /** The wait for transactions ends this long after the last request. The caller repeats that while it wants the handover. */
     private static final Duration REQUEST_VALIDITY = Duration.ofMillis(1_500);
 
-    /** New transactions wait this long for one that has begun just before their pause. */
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
+    /** New transactions wait this long for those that have begun just before their pause. Each further attempt doubles it, up to the maximum. */
+    private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
+
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(4);
 
     /** The pause ends after this time if the primary has not stopped. */
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
@@ -82,17 +85,23 @@ final class PlannedHandover {
 
     private void run(Primary primary, RunningPrimary running) throws IOException {
         long beginNanos = System.nanoTime();
-        while (primary.equals(database.primary()) && (delays.isEmpty() || isWanted())) {
+        Duration pause = PAUSE_MIN;
+        boolean hasWaited = false;
+        while (primary.equals(database.primary()) && (!hasWaited || isWanted())) {
             boolean awaitsRewind =
                     database.servesRewind() && System.nanoTime() - beginNanos < PREPARATION_MAX.toNanos();
             if (!awaitsRewind && hasNoLastingWork(primary)) {
                 Blocking.await(running.prepareShutdown(), PREPARATION_MAX, "A checkpoint runs");
                 database.findSequences();
-                if (hasNoLastingWork(primary) && handOver(primary)) {
-                    return;
+                if (hasNoLastingWork(primary)) {
+                    if (handOver(primary, pause, hasWaited)) {
+                        return;
+                    }
+                    pause = Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX));
                 }
                 running.cancelShutdown();
             }
+            hasWaited |= !delays.isEmpty();
             LockSupport.parkNanos(POLL.toNanos());
         }
     }
@@ -107,13 +116,14 @@ final class PlannedHandover {
     }
 
     /** Returns false if a transaction has begun meanwhile that cannot continue. */
-    private boolean handOver(Primary primary) throws IOException {
+    private boolean handOver(Primary primary, Duration pause, boolean hasWaited) throws IOException {
         var end = new CompletableFuture<Void>();
         try {
             Request last = request.get();
             if (last == null
+                    || (hasWaited && !isWanted())
                     || !note(Blocking.await(
-                            sessions.get().settle(primary, end, PAUSE_MAX), LISTING_MAX, "The sessions are unknown"))) {
+                            sessions.get().settle(primary, end, pause), LISTING_MAX, "The sessions are unknown"))) {
                 return false;
             }
             stop.accept(last.successor);

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.engine;
 
+import io.omnisql.admin.HandoverMode;
 import io.omnisql.admin.SessionList;
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
@@ -17,7 +18,6 @@ import io.omnisql.node.log.replica.FlushTimes;
 import io.omnisql.node.log.replica.ReplicaListener;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.replication.Activity;
-import io.omnisql.node.replication.HandoverMode;
 import io.omnisql.node.replication.damage.CheckSettings;
 import io.omnisql.node.replication.damage.DamageChecks;
 import io.omnisql.node.replication.damage.RunningCheck;
@@ -659,6 +659,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     @Override
     public long catalogVersion() {
         return catalog.at(appliedIndex.get(), database.running());
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return parts.electionTimeout;
     }
 
     @Override

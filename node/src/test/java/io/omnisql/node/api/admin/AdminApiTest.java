@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.DatabaseRequest;
+import io.omnisql.admin.HandoverMode;
 import io.omnisql.admin.JoinRequest;
 import io.omnisql.admin.Member;
 import io.omnisql.admin.MembershipView;
@@ -298,8 +299,8 @@ class AdminApiTest {
         }
 
         @Override
-        public Reply handOver(@Nullable Long memberId, boolean isImmediate) {
-            return record("transfer " + memberId + (isImmediate ? " at once" : ""));
+        public Reply handOver(@Nullable Long memberId, HandoverMode mode) {
+            return record("transfer " + memberId + ((mode == HandoverMode.IMMEDIATE) ? " at once" : ""));
         }
 
         @Override

@@ -1,6 +1,4 @@
-package io.omnisql.node.replication;
-
-import io.omnisql.admin.LeadershipRequest;
+package io.omnisql.admin;
 
 /** What a handover waits for. */
 public enum HandoverMode {
