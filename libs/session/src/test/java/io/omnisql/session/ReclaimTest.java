@@ -39,6 +39,7 @@ class ReclaimTest {
     static void start() throws IOException, SQLException {
         fixture = new SessionFixture("""
                 CREATE TABLE counter AS SELECT 0 AS n; CREATE TABLE other (n int);
+                CREATE FUNCTION lead() RETURNS void LANGUAGE sql AS 'SELECT pg_advisory_lock(1); UPDATE counter SET n = n + 1';
                 CREATE PROCEDURE count_once() LANGUAGE sql AS 'SELECT pg_advisory_xact_lock(1); UPDATE counter SET n = n + 1'""");
         cluster = fixture.cluster;
     }
@@ -243,6 +244,21 @@ class ReclaimTest {
         cluster.beginTerm();
 
         assertThat(holder.value("SELECT n FROM counter")).isEqualTo("0");
+    }
+
+    @Test
+    void waiterWhoseFunctionWritesRunsOnceAfterAHandover() throws IOException, SQLException {
+        WireClient holder = fixture.open();
+        WireClient waiter = fixture.open();
+        holder.run(LOCK);
+        waiter.start("SELECT public.lead()");
+        fixture.awaitBlocked(1);
+
+        changeLeader(true);
+        holder.run("SELECT pg_advisory_unlock(1)");
+
+        assertThat(waiter.answer()).endsWith("C[SELECT 1] Z[I]");
+        assertThat(holder.value("SELECT n FROM counter")).isEqualTo("1");
     }
 
     @Test

@@ -4,7 +4,6 @@ import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.server.CrashReport;
 import io.omnisql.session.cluster.Replication;
 import io.omnisql.session.cluster.WatchedWrite;
-import io.omnisql.session.leader.Control;
 import io.omnisql.session.plan.LostAttempt.Cause;
 import io.omnisql.session.plan.RequestMachine.Outcome;
 import io.omnisql.session.request.Errors;
@@ -35,9 +34,11 @@ record LossInquiry(Context loop, Replication replication, Target target, Target.
 
     /** @param isSilent whether the client has got nothing. The node itself ends a backend whose client has stopped reading, also without a message */
     Future<Cause> cause(Duration runningTime, boolean isSilent) {
-        Cause usual = loss.isStalled()
-                ? Cause.STALL
-                : loss.parting() == Control.Parting.NOTHING ? Cause.FAILURE : Cause.HANDOVER;
+        Cause usual = switch (loss.parting()) {
+            case NOTHING -> loss.isStalled() ? Cause.STALL : Cause.FAILURE;
+            case KEPT, KEPT_IDLE -> Cause.HANDOVER;
+            case KEPT_CANCELLED -> Cause.CANCELLED_BY_HANDOVER;
+        };
         Buffer fatal = loss.fatal();
         if (target.server() instanceof Server.MemberStandby
                 && fatal != null

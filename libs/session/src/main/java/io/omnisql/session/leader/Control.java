@@ -130,7 +130,9 @@ public sealed interface Control {
         /** The backend has kept its locks to the end of the term. */
         KEPT,
         /** That, and it has not begun a further request. */
-        KEPT_IDLE
+        KEPT_IDLE,
+        /** It has kept them, and the leader has cancelled its request before any statement of that was complete. */
+        KEPT_CANCELLED
     }
 
     /**
@@ -189,7 +191,8 @@ public sealed interface Control {
                                         hadNoEffect,
                                         isStalled,
                                         parting != Parting.NOTHING,
-                                        parting == Parting.KEPT_IDLE))
+                                        parting == Parting.KEPT_IDLE,
+                                        parting == Parting.KEPT_CANCELLED))
                                 .appendBuffer(answer);
                     case Admitted(boolean mayShare, boolean isReserved, long defaults, long version) ->
                         out.appendByte((byte) 'p')
@@ -228,17 +231,19 @@ public sealed interface Control {
                         in.getLong(at + Long.BYTES),
                         in.getLong(at + 2 * Long.BYTES)));
             case 'R' -> new Reclaimed();
-            case 'l' ->
-                new Lost(
-                        bit(in, 0),
-                        bit(in, 1),
-                        bit(in, 3) ? Parting.KEPT_IDLE : bit(in, 2) ? Parting.KEPT : Parting.NOTHING,
-                        in.getBuffer(at + 1, in.length()));
+            case 'l' -> new Lost(bit(in, 0), bit(in, 1), parting(in), in.getBuffer(at + 1, in.length()));
             case 'p' -> new Admitted(bit(in, 0), bit(in, 1), in.getLong(at + 1), in.getLong(at + 1 + Long.BYTES));
             case 'f' -> new Full();
             case 'w' -> new PlaceWanted(Duration.ofMillis(in.getLong(at)));
             default -> throw new ProtocolViolation("unknown control message from the other node");
         };
+    }
+
+    private static Parting parting(Buffer lost) {
+        if (!bit(lost, 2)) {
+            return Parting.NOTHING;
+        }
+        return bit(lost, 3) ? Parting.KEPT_IDLE : bit(lost, 4) ? Parting.KEPT_CANCELLED : Parting.KEPT;
     }
 
     private static Applied applied(Buffer in, int at) {

@@ -144,6 +144,10 @@ final class PrimaryLink implements Link {
 
         private boolean mayCommit;
         private boolean isSurveyed;
+
+        /** The type of its first CommandComplete or ErrorResponse; 0 before that. */
+        private char firstOutcome;
+
         private boolean hasReachedPostgres;
         private @Nullable WatchedCommit watched;
         /** The status of its ReadyForQuery; 0 until that has arrived. */
@@ -320,8 +324,11 @@ final class PrimaryLink implements Link {
     /** Ends the session at the end of its term. Any thread. */
     CompletableFuture<Void> dismiss(boolean keepsLocks) {
         return onLoop(() -> {
+            boolean isCancelled = standing == Standing.MUTED && running != null && running.firstOutcome == 'E';
             standing = Standing.MUTED;
-            Control.Parting kept = transaction == null ? Control.Parting.KEPT_IDLE : Control.Parting.KEPT;
+            Control.Parting kept = transaction == null
+                    ? Control.Parting.KEPT_IDLE
+                    : isCancelled ? Control.Parting.KEPT_CANCELLED : Control.Parting.KEPT;
             end(lost(false, keepsLocks && drop == null ? kept : Control.Parting.NOTHING));
         });
     }
@@ -520,6 +527,9 @@ final class PrimaryLink implements Link {
         }
         if (running != null) {
             running.shown.add(frame);
+            if (running.firstOutcome == 0 && (frame.type() == 'C' || frame.type() == 'E')) {
+                running.firstOutcome = frame.type();
+            }
             running.hasUnconfirmedError |= running.needsMajority && mayDependOnData(frame);
         }
         if (BackendMessage.isFatal(frame) || running == null || running.status != 0) {

@@ -13,6 +13,8 @@ public record LostAttempt(Cause cause, boolean isLong, boolean mayHaveRun, Shown
         FAILURE,
         /** A planned change of the leader, for which no request is to blame. */
         HANDOVER,
+        /** The same, and the first statement of the request has failed there. */
+        CANCELLED_BY_HANDOVER,
         /** It has waited too long for a majority or for its server. */
         STALL,
         /** The request may have crashed the standby. For the primary, the leader's node decides that. */

@@ -385,7 +385,7 @@ public final class RequestMachine {
             return new Step.Terminate(Errors.SUSPECTED);
         }
         boolean isStalled = attempt.cause() == Cause.STALL;
-        boolean isInDoubt = plan.site() == Site.LEADER && attempt.mayHaveRun();
+        boolean isInDoubt = plan.site() == Site.LEADER && attempt.mayHaveRun() && !isUndone(attempt);
         mayHaveRun |= isInDoubt || plan.delivery().isWatched();
         if (effects.has(Trait.SLOT) && mayHaveRun) {
             // The attempt may have consumed changes, even if it has rolled back. A second one would skip them.
@@ -405,6 +405,17 @@ public final class RequestMachine {
         }
         boolean losesBlock = effects.beginsInBlock() || effects.endsInBlock();
         return abandon(errorFor(isStalled && !losesBlock ? Errors.NO_LEADER : Errors.ROLLED_BACK));
+    }
+
+    /** A query that has failed has committed nothing, whatever its functions write. */
+    private boolean isUndone(LostAttempt attempt) {
+        Footprint reached = facts.code(Site.LEADER).behind(request.executed());
+        return attempt.cause() == Cause.CANCELLED_BY_HANDOVER
+                && effects.hasOnly(Set.of(Kind.READ))
+                && Repetition.isUndone(request.executed(), reached)
+                && !effects.has(Trait.MESSAGE)
+                && !reached.has(Trait.MESSAGE)
+                && !effects.has(Trait.SLOT);
     }
 
     /** The log has answered a {@link Step.AskLog}. */
@@ -436,7 +447,8 @@ public final class RequestMachine {
 
     private void count(LostAttempt attempt) {
         boolean isPatient = attempt.isLong() && waitsForLock() && ++lostWaits <= LOST_WAITS_MAX;
-        if (attempt.cause() != Cause.HANDOVER && !isPatient) {
+        boolean isPlanned = attempt.cause() == Cause.HANDOVER || attempt.cause() == Cause.CANCELLED_BY_HANDOVER;
+        if (!isPlanned && !isPatient) {
             losses++;
             longLosses += attempt.isLong() ? 1 : 0;
         }
