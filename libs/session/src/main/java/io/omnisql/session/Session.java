@@ -17,7 +17,6 @@ import io.omnisql.session.execution.RequestOwner;
 import io.omnisql.session.execution.RequestRunner;
 import io.omnisql.session.execution.ThinRequest;
 import io.omnisql.session.execution.Transaction;
-import io.omnisql.session.leader.Control;
 import io.omnisql.session.memory.MemoryBudget;
 import io.omnisql.session.plan.ClusterView;
 import io.omnisql.session.plan.EffectiveSettings;
@@ -41,7 +40,6 @@ import io.omnisql.session.wire.Link;
 import io.omnisql.session.wire.SocketLink;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;
 import java.time.Duration;
@@ -116,7 +114,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     private final Borrower borrower;
     private final LastStatement lastStatement;
     private final ActivityText activityText;
-    private final LockGuard lockGuard;
+    private final Claimant claimant;
     private final long connectedMillis = System.currentTimeMillis();
     private State current = new Opening();
     private boolean isHandling;
@@ -125,7 +123,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     private long pauseTimer = NO_TIMER;
     private long idleTimer = NO_TIMER;
     private int announcedProcessId;
-    private @Nullable Promise<Void> claimEnded;
+
     private @Nullable Pin countedPin;
     private Runnable uncountPin = () -> {};
 
@@ -152,11 +150,12 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
                 : new LoginSignal.Sender(loop, remote(), targets, lastStatement, shared.registry()::askCluster);
         SocketAddress remote =
                 shared.defaults().replays() ? remote() : null; // All clients of a router have its address.
-        this.lockGuard = new LockGuard(
+        var lockGuard = new LockGuard(
                 shared.registry(),
                 remote == null ? null : new LostLocks.Application(startup.role(), remote.hostAddress()));
         var asker = new RequestRunner.Client(output, startup.settingNames(), signals, lockGuard::mustWait);
         this.runner = new RequestRunner(this, shared.forRequests(), asker, state, targets, borrower, memory);
+        this.claimant = new Claimant(state, targets, runner, lockGuard);
         this.activityText = new ActivityText(
                 loop, targets, state, lastStatement, shared.replication(), () -> Target.callLimit(state.settings()));
     }
@@ -183,7 +182,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     }
 
     LockGuard lockGuard() {
-        return lockGuard;
+        return claimant.lockGuard();
     }
 
     boolean isLocal() {
@@ -232,53 +231,16 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
         };
     }
 
-    /** Whether it has work under way at the primary that would probably not continue at the next one. */
+    /** See {@link Claimant#delaysHandover}. */
     boolean delaysHandover() {
-        boolean isInBlock = transaction() instanceof Transaction.Block block
-                && block.target().site() == Site.LEADER
-                && block.status() == 'T';
-        if (targets.get(Site.LEADER) == null || !(isInBlock || current instanceof Busy || current instanceof Passing)) {
-            return false;
-        }
-        // A backend sends no notifications during a transaction.
-        return (state.pin() != null && (!state.canReclaim() || listens()))
-                || (isInBlock && !runner.hasReplayableBlock())
-                || (current instanceof Busy busy && !busy.execution.canOutlastLeader());
-    }
-
-    private boolean listens() {
-        return !state.holdings().channels().isEmpty();
+        boolean runs = current instanceof Busy || current instanceof Passing;
+        return claimant.delaysHandover(
+                transaction(), runs, !(current instanceof Busy busy) || busy.execution.canOutlastLeader());
     }
 
     /** Completes when the session has nothing left to take up at the present primary. */
     Future<Void> claimEnded() {
-        if (claimEnded == null && !mayClaim()) {
-            return Future.succeededFuture();
-        }
-        claimEnded = claimEnded == null ? Promise.promise() : claimEnded;
-        return claimEnded.future();
-    }
-
-    private boolean mayClaim() {
-        Target primary = targets.get(Site.LEADER);
-        boolean isSettled =
-                primary != null && primary.server().isCurrent() && state.stake().isOfBackend();
-        return !(current instanceof Closed)
-                && !isSettled
-                && (state.canReclaim()
-                        || state.stake().lacksHoldings()
-                        || (transaction().status() == 'T' && runner.hasBlockToClaim()));
-    }
-
-    private void checkClaim() {
-        if (!state.stake().lacksHoldings()) {
-            lockGuard.settle();
-        }
-        Promise<Void> ended = claimEnded;
-        if (ended != null && !mayClaim()) {
-            claimEnded = null;
-            ended.complete();
-        }
+        return current instanceof Closed ? Future.succeededFuture() : claimant.ended(transaction());
     }
 
     /** The grace period does not wait for the client's next request. */
@@ -317,7 +279,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
             }
             case Reclaim.WithoutBlock() -> {
                 current = new Ready(transaction);
-                reportSurvey();
+                claimant.reportSurvey(transaction);
             }
             case Reclaim.Fatal(SqlError error) -> end(error);
         }
@@ -332,13 +294,6 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
                     end(Errors.IDLE_IN_BLOCK_TIMEOUT);
                 }
             });
-        }
-    }
-
-    private void reportSurvey() {
-        Target primary = targets.get(Site.LEADER);
-        if (primary != null && isIdle(current)) {
-            primary.surveyed(listens() && state.canReclaim());
         }
     }
 
@@ -449,7 +404,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
             return;
         }
         reclaimIfDue();
-        checkClaim();
+        claimant.check(transaction());
         if (!(current instanceof Busy busy) || busy.execution.isRunning() || output.isOverfull()) {
             output.flush();
         }
@@ -659,7 +614,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
 
     private void becomeReady(Transaction transaction, boolean tellsClient) {
         current = new Ready(transaction);
-        reportSurvey();
+        claimant.reportSurvey(transaction);
         reader.releaseMemory();
         reader.requestEnded(!(transaction instanceof Transaction.Block));
         if (transaction instanceof Transaction.None && !isLocal) {
@@ -749,35 +704,18 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
             return;
         }
         Buffer fatal = loss.fatal();
-        Pin pin = state.pinAt(target);
+
         boolean mayKnowOfLock = !(current instanceof Busy busy) || busy.execution.hasShownEffects();
         if (fatal != null && endsSession(target, BackendMessage.sqlState(fatal))) {
             end(fatal);
             return;
         }
-        boolean hasNewLock = target.site() == Site.LEADER && mayKnowOfLock && state.mayHaveNewLock();
-        if (hasNewLock || (target.site() == Site.LEADER && state.holdings().hasLocks())) {
-            lockGuard.doubt();
+        SqlError end = claimant.lost(target, transaction(), mayKnowOfLock);
+        if (end != null) {
+            end(end);
+        } else if (current instanceof Busy busy) {
+            busy.execution.lost(target, loss);
         }
-        boolean isNews = state.stake().isOfBackend();
-        if (isNews && pin != null && !(state.canReclaim() && mayClaimFrom(target, loss))) {
-            end(Errors.stateLost(pin));
-        } else if (isNews && hasNewLock && !(transaction().status() == 'T' && mayClaimFrom(target, loss))) {
-            end(Errors.stateLost(new Pin(Pin.Reason.ADVISORY_LOCKS)));
-        } else if (state.hasUnsurveyedCommitAt(target)) {
-            end(Errors.SETTINGS_LOST);
-        } else {
-            state.lost(target, hasNewLock);
-            if (current instanceof Busy busy) {
-                busy.execution.lost(target, loss);
-            }
-        }
-    }
-
-    /** If a request may have released a lock, the next holder may have had its answer, and wins. */
-    private boolean mayClaimFrom(Target target, Target.Loss loss) {
-        return target.claim(listens()) != null
-                && (loss.parting() == Control.Parting.KEPT_IDLE || !state.mayHaveReleased());
     }
 
     /** The session survives if the node itself has ended the target, or a target that was not in use has timed out. */
@@ -818,7 +756,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
     }
 
     private void end(Buffer fatal) {
-        lockGuard.fail();
+        claimant.lockGuard().fail();
         if (!(current instanceof Closed) && !output.isWithinMessage()) {
             shared.listener().get().failed(BackendMessage.sqlState(fatal));
             output.add(fatal);
@@ -843,8 +781,7 @@ final class Session implements Link.Listener, Target.Owner, RequestOwner, Memory
         if (last instanceof Reclaiming reclaiming) {
             reclaiming.reclaim.stop();
         }
-        lockGuard.settle();
-        checkClaim();
+        claimant.close();
         borrower.close(isIdle(last));
         targets.close(!(last instanceof Busy || last instanceof Reclaiming));
         count(null);

@@ -8,9 +8,7 @@ import io.omnisql.postgres.protocol.SqlState;
 final class BackendEnd {
     private enum Announcement {
         NONE,
-        /** The client has sent Terminate. */
-        WANTED,
-        /** PostgreSQL has sent a fatal error about this session alone. */
+        /** The client has sent Terminate, or PostgreSQL a fatal error about this session alone. */
         ORDINARY,
         /** PostgreSQL sends the same error for pg_terminate_backend and when it stops. */
         TERMINATED
@@ -30,7 +28,7 @@ final class BackendEnd {
     /** Takes note of a message to the backend. */
     void request(Frames frame) {
         if (frame.type() == 'X' && announcement == Announcement.NONE) {
-            announcement = Announcement.WANTED;
+            announcement = Announcement.ORDINARY;
         }
     }
 
@@ -61,11 +59,6 @@ final class BackendEnd {
     /** Whether the backend has warned that its server stops. One that has crashed itself cannot. */
     boolean hasWarned() {
         return hasWarned;
-    }
-
-    /** Whether the client's node has ended the session. It then claims nothing. */
-    boolean isWanted() {
-        return announcement == Announcement.WANTED;
     }
 
     boolean isTerminated() {

@@ -53,8 +53,9 @@ final class Listeners {
     }
 
     private static void catchUp(PrimarySessions.Tenure tenure, long commit) throws IOException {
-        List<PrimaryLink> behind =
-                tenure.links().stream().filter(link -> link.mayMiss(commit)).toList();
+        List<PrimaryLink> behind = tenure.links().stream()
+                .filter(link -> link.standing().mayMiss(commit))
+                .toList();
         if (behind.isEmpty()) {
             return;
         }

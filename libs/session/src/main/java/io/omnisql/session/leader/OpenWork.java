@@ -34,13 +34,13 @@ record OpenWork(PrimarySessions.Tenure tenure, Function<SessionQuery, Completion
     }
 
     private List<SessionList.Session> stillOpenAfter(Duration patience) throws IOException {
-        List<PrimaryLink.OpenTransaction> open = open();
-        for (PrimaryLink.OpenTransaction each : open) {
+        List<Standing.OpenTransaction> open = open();
+        for (Standing.OpenTransaction each : open) {
             awaitEnd(each.ended(), SHORT.minus(each.age()));
         }
-        Map<Integer, PrimaryLink.OpenTransaction> byProcessId = open.stream()
+        Map<Integer, Standing.OpenTransaction> byProcessId = open.stream()
                 .filter(each -> !each.ended().isDone())
-                .collect(Collectors.toMap(PrimaryLink.OpenTransaction::processId, each -> each, (one, _) -> one));
+                .collect(Collectors.toMap(Standing.OpenTransaction::processId, each -> each, (one, _) -> one));
         if (byProcessId.isEmpty()) {
             return List.of();
         }
@@ -69,9 +69,9 @@ record OpenWork(PrimarySessions.Tenure tenure, Function<SessionQuery, Completion
         return left;
     }
 
-    private List<PrimaryLink.OpenTransaction> open() {
+    private List<Standing.OpenTransaction> open() {
         return tenure.links().stream()
-                .flatMap(link -> link.openTransaction().stream())
+                .flatMap(link -> link.standing().openTransaction().stream())
                 .toList();
     }
 

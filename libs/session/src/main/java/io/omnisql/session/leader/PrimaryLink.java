@@ -24,7 +24,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -57,6 +56,7 @@ final class PrimaryLink implements Link {
     private final FailureCauses causes;
     private final Link postgres;
     private final boolean isRelayed;
+    private final Standing standing;
     private final ChoreVisit visit;
     private final StallWatch stall;
     private final ReplayableStatements replayable;
@@ -83,20 +83,6 @@ final class PrimaryLink implements Link {
     private int processId;
 
     private State state = State.OPEN;
-    private Standing standing = Standing.ORDINARY;
-
-    /** Completes when the log shows that the backend has lost its locks; null while the session may claim them. */
-    private @Nullable CompletableFuture<Void> drop;
-
-    /** The index of the last {@link Control.Heard}; {@link Claim#END} if the session does not listen. */
-    private volatile long heardIndex = Claim.END;
-
-    /** Null between transactions. */
-    private volatile @Nullable OpenTransaction transaction;
-
-    /** The status of the last ReadyForQuery. */
-    private char lastStatus = 'I';
-
     private boolean isPaused;
     private boolean isWithinAnswer;
 
@@ -108,24 +94,6 @@ final class PrimaryLink implements Link {
         /** The link is lost, and only reads the answer of a write that may commit. */
         CLOSING,
         CLOSED
-    }
-
-    /** Where the session is in a change of the leader. */
-    private enum Standing {
-        /** It takes up what it had in the former term, and so passes during the grace period. */
-        RECLAIMING,
-        ORDINARY,
-        /** Its {@link Dismissal} has begun, and the backend gets no more requests. */
-        FROZEN,
-        /** The client gets no more answers either. */
-        MUTED
-    }
-
-    /** A transaction that a handover counts. It lasts until the client's node has surveyed the session, if that is due. */
-    record OpenTransaction(int processId, long beginNanos, CompletableFuture<Void> ended) {
-        Duration age() {
-            return Duration.ofNanos(System.nanoTime() - beginNanos);
-        }
     }
 
     private static final class Running {
@@ -168,6 +136,7 @@ final class PrimaryLink implements Link {
         this.loop = loop;
         this.isRelayed = isRelayed;
         this.tenure = tenure;
+        this.standing = new Standing(tenure);
         this.primary = tenure.primary();
         this.causes = tenure.replication().failureCauses();
         this.postgres = postgres;
@@ -190,7 +159,7 @@ final class PrimaryLink implements Link {
 
     @Override
     public boolean isFull() {
-        return state != State.CLOSED && (!admission.isComplete() || isFrozen() || postgres.isFull());
+        return state != State.CLOSED && (!admission.isComplete() || standing.isFrozen() || postgres.isFull());
     }
 
     @Override
@@ -222,15 +191,14 @@ final class PrimaryLink implements Link {
                 running.commitsAsynchronously = false;
                 tenure.commits().abandon(processId, tenure::isCurrent);
             }
-            leave(takeTransaction());
+            standing.takeTransaction().run();
             tenure.links().remove(this);
         }
     }
 
     /** Its locks must stay until the log has its drop, or no other link can show them to be free. Without a majority nothing commits. */
     private void closeBackend() {
-        CompletableFuture<Void> dismissal = tenure.handover().dismissal();
-        CompletableFuture<Void> harmless = standing == Standing.MUTED && dismissal != null ? dismissal : logDrop();
+        CompletableFuture<Void> harmless = standing.leave();
         Runnable end = () -> {
             postgres.close();
             visit.end();
@@ -245,13 +213,6 @@ final class PrimaryLink implements Link {
         }
     }
 
-    private CompletableFuture<Void> logDrop() {
-        if (drop == null && processId != 0 && !backendEnd.isWanted()) {
-            drop = tenure.drops().add(processId);
-        }
-        return drop == null ? CompletableFuture.completedFuture(null) : drop;
-    }
-
     /** The term has ended. Any thread. */
     void termEnded() {
         loop.runOnContext(ignored -> lose(false));
@@ -260,33 +221,22 @@ final class PrimaryLink implements Link {
     /** The grace period is over. Any thread. */
     void graceEnded() {
         var _ = onLoop(() -> {
-            if (standing == Standing.RECLAIMING) {
+            if (standing.isReclaiming()) {
                 lose(false);
             }
         });
     }
 
-    /** Whether the {@link Dismissal} of its term has begun without it. */
-    boolean isLate() {
-        return tenure.handover().dismissal() != null;
-    }
-
-    /** The one that is open now. Any thread. */
-    Optional<OpenTransaction> openTransaction() {
-        return Optional.ofNullable(transaction);
-    }
-
-    /** Whether it listens, and is not known to have heard the commit with this index. Any thread. */
-    boolean mayMiss(long commitIndex) {
-        return heardIndex < commitIndex;
+    /** Where its session stands in the term. Only the methods that say so may be called on any thread. */
+    Standing standing() {
+        return standing;
     }
 
     /** Lets a listener that is idle take its notifications. Any thread. */
     CompletableFuture<Void> flushNotifications(long index) {
         var done = new CompletableFuture<Void>();
         loop.runOnContext(_ -> {
-            if (state == State.OPEN && heardIndex != Claim.END && transaction == null && drop == null) {
-                heardIndex = Math.min(index, Claim.END - 1);
+            if (state == State.OPEN && standing.mayHear(index)) {
                 flush.begin(index, done);
                 toPostgres.flush(postgres::write);
             } else {
@@ -298,7 +248,7 @@ final class PrimaryLink implements Link {
 
     /** Sends the backend nothing more. Returns its process id if it runs a request that may commit by itself. Any thread. */
     CompletableFuture<OptionalInt> freeze() {
-        return onLoop(() -> standing = Standing.FROZEN)
+        return onLoop(standing::freeze)
                 .thenApplyAsync(
                         _ -> state != State.CLOSED && running != null && running.mayCommit && running.hasReachedPostgres
                                 ? OptionalInt.of(processId)
@@ -308,28 +258,19 @@ final class PrimaryLink implements Link {
 
     /** Its request is about to be cancelled, which also ends an open block. The client must not see that. Any thread. */
     CompletableFuture<Void> mute() {
-        return onLoop(() -> {
-            standing = Standing.MUTED;
-            if (lastStatus != 'I') {
-                var _ = logDrop();
-            }
-        });
+        return onLoop(standing::cancel);
     }
 
     /** The session must claim nothing. Any thread. */
     void forfeit() {
-        var _ = onLoop(this::logDrop);
+        var _ = onLoop(standing::drop);
     }
 
     /** Ends the session at the end of its term. Any thread. */
     CompletableFuture<Void> dismiss(boolean keepsLocks) {
         return onLoop(() -> {
-            boolean isCancelled = standing == Standing.MUTED && running != null && running.firstOutcome == 'E';
-            standing = Standing.MUTED;
-            Control.Parting kept = transaction == null
-                    ? Control.Parting.KEPT_IDLE
-                    : isCancelled ? Control.Parting.KEPT_CANCELLED : Control.Parting.KEPT;
-            end(lost(false, keepsLocks && drop == null ? kept : Control.Parting.NOTHING));
+            Control.Parting parting = standing.dismiss(running != null && running.firstOutcome == 'E');
+            end(lost(false, keepsLocks ? parting : Control.Parting.NOTHING));
         });
     }
 
@@ -364,52 +305,39 @@ final class PrimaryLink implements Link {
 
     /** A frozen link does not even commit a watched write. */
     private void send() {
-        if (!isFrozen()) {
+        if (!standing.isFrozen()) {
             toPostgres.flush(postgres::write);
         }
     }
 
     private boolean takesRequests() {
-        return state != State.CLOSED && !isFrozen() && admission.isComplete() && !mark.isAsking() && !flush.isRunning();
-    }
-
-    private boolean isFrozen() {
-        return standing == Standing.FROZEN || standing == Standing.MUTED;
+        return state != State.CLOSED
+                && !standing.isFrozen()
+                && admission.isComplete()
+                && !mark.isAsking()
+                && !flush.isRunning();
     }
 
     private void control(Control message) {
         switch (message) {
             case Control.Start start -> {
-                waiting = enterTransaction() ? null : start;
-                if (waiting == null) {
+                CompletionStage<Void> obstacle = standing.enterTransaction();
+                waiting = obstacle == null ? null : start;
+                if (obstacle == null) {
                     start(start);
+                } else { // In a handover the end of the term closes the link.
+                    admitAfter(Stages.onLoop(loop, obstacle), false);
                 }
             }
-            case Control.Surveyed(boolean listens) -> surveyed(listens);
-            case Control.Reclaim(Claim claim) ->
-                continueAs(Standing.RECLAIMING, tenure.grace().admits(claim));
-            case Control.Reclaimed() ->
-                continueAs(
-                        Standing.ORDINARY,
-                        standing == Standing.RECLAIMING && tenure.grace().confirms());
+            case Control.Surveyed(boolean listens) -> standing.surveyed(listens, running == null);
+            case Control.Reclaim(Claim claim) -> continueIf(standing.reclaim(claim));
+            case Control.Reclaimed() -> continueIf(standing.reclaimed());
             default -> throw new IllegalStateException("Unexpected message " + message);
         }
     }
 
-    private void surveyed(boolean listens) {
-        heardIndex = !listens ? Claim.END : heardIndex == Claim.END ? -1 : heardIndex;
-        if (listens) {
-            tenure.listeners().watch(tenure);
-        }
-        if (running == null && lastStatus == 'I') {
-            leave(takeTransaction());
-        }
-    }
-
-    private void continueAs(Standing next, boolean isAllowed) {
-        if (isAllowed) {
-            standing = next;
-        } else {
+    private void continueIf(boolean isAllowed) {
+        if (!isAllowed) {
             admission = Promise.promise().future();
             loop.runOnContext(_ -> lose(false));
         }
@@ -417,6 +345,9 @@ final class PrimaryLink implements Link {
 
     private void pass(Frames request) {
         backendEnd.request(request);
+        if (request.type() == 'X') {
+            standing.terminated();
+        }
         if (running != null) {
             running.hasReachedPostgres = true;
         } else {
@@ -427,20 +358,6 @@ final class PrimaryLink implements Link {
         } else {
             mark.request(request);
         }
-    }
-
-    /** A request waits during the grace period, and outside a transaction during a pause. The node's own short queries have no Start, and pass. */
-    private boolean enterTransaction() {
-        if (standing != Standing.RECLAIMING && !tenure.grace().over().isDone()) {
-            admitAfter(Stages.onLoop(loop, tenure.grace().over()), false);
-            return false;
-        }
-        if (transaction == null && tenure.handover().enter()) {
-            transaction = new OpenTransaction(processId, System.nanoTime(), new CompletableFuture<>());
-        } else if (transaction == null) { // In a handover the end of the term closes the link.
-            admitAfter(Stages.onLoop(loop, tenure.handover().resumed()), false);
-        }
-        return transaction != null;
     }
 
     private void start(Control.Start start) {
@@ -513,7 +430,7 @@ final class PrimaryLink implements Link {
     private void takeAnswer(Frames frame) {
         backendEnd.answer(frame);
         if (BackendMessage.isFatal(frame)) {
-            var _ = logDrop();
+            standing.drop();
         }
         if ((running == null && flush.take(frame)) || mark.take(frame)) {
             return;
@@ -521,6 +438,7 @@ final class PrimaryLink implements Link {
         if (frame.type() == 'K') {
             processId = frame.bytes().getInt(Frames.HEADER_BYTES);
             visit.entered(processId);
+            standing.opened(processId);
         }
         if (hasUndecidedIds && running != null && WITH_VALUES.indexOf(frame.type()) >= 0) {
             running.showsIds = true;
@@ -556,7 +474,7 @@ final class PrimaryLink implements Link {
             lose(false);
             return;
         }
-        if (state == State.CLOSED || standing == Standing.MUTED || !barrier.isComplete()) {
+        if (state == State.CLOSED || standing.isMuted() || !barrier.isComplete()) {
             return;
         }
         char status = running == null ? 0 : running.status;
@@ -629,12 +547,12 @@ final class PrimaryLink implements Link {
     }
 
     private void deliver(Outbox out, char status, boolean isCut) {
-        if (standing == Standing.MUTED) {
+        if (standing.isMuted()) {
             return;
         }
         boolean awaitsSurvey = status == 'I' && Objects.requireNonNull(running).isSurveyed;
         if (status != 0) {
-            lastStatus = status;
+
             long version = tenure.replication().catalogVersion();
             out.add(new Control.Applied(tenure.replication().appliedIndex(), version, true, awaitsSurvey).encode());
             out.add(BackendMessage.ready(status));
@@ -647,25 +565,12 @@ final class PrimaryLink implements Link {
         }
         isWithinAnswer = isCut;
         delayedBytes = 0;
-        OpenTransaction ended = status == 'I' && !awaitsSurvey ? takeTransaction() : null;
+        Runnable leave = standing.answered(status, awaitsSurvey);
         if (listener != null) {
             listener.received(out.take()); // May begin the next transaction.
         }
-        leave(ended);
+        leave.run();
         release();
-    }
-
-    private @Nullable OpenTransaction takeTransaction() {
-        OpenTransaction open = transaction;
-        transaction = null;
-        return open;
-    }
-
-    private void leave(@Nullable OpenTransaction left) {
-        if (left != null) {
-            tenure.handover().leave();
-            left.ended.complete(null);
-        }
     }
 
     private void lose(boolean isStalled) {
@@ -755,7 +660,7 @@ final class PrimaryLink implements Link {
         @Override
         public void closed() {
             if (state != State.CLOSED) {
-                var _ = logDrop();
+                standing.drop();
             }
             if (backendEnd.closed(tenure.isCurrent(), answers.isLast())) {
                 toClient.add(BackendMessage.fatal(BACKEND_ENDED));

@@ -126,8 +126,7 @@ public final class PrimarySessions implements ClientSessions {
 
     private Future<Link> open(Context loop, long term, Buffer startup, boolean isRelayed) {
         Tenure current = tenure(term);
-        if (current == null
-                || (current.handover().dismissal() != null && superusersDatabase(startup, BARRIERS) == null)) {
+        if (current == null || current.handover().dismissal() != null) {
             return Future.failedFuture("This node does not run the primary of that term");
         }
         if (!current.grace().over().isDone()) {
@@ -156,7 +155,7 @@ public final class PrimarySessions implements ClientSessions {
         return sockets.connect(current.primary().socketAddress(), startup).map(postgres -> {
             var link = new PrimaryLink(loop, shareOf(startup, current), postgres, isRelayed, visit);
             current.links().add(link);
-            if (isStopped || !current.isCurrent() || link.isLate()) {
+            if (isStopped || !current.isCurrent() || current.handover().dismissal() != null) {
                 link.termEnded();
             }
             postgres.write(startup);
@@ -243,8 +242,8 @@ public final class PrimarySessions implements ClientSessions {
     public synchronized CompletionStage<Void> openTransactionsEnded() {
         Set<PrimaryLink> links = tenure == null ? Set.of() : tenure.links();
         return CompletableFuture.allOf(links.stream()
-                .flatMap(link -> link.openTransaction().stream())
-                .map(PrimaryLink.OpenTransaction::ended)
+                .flatMap(link -> link.standing().openTransaction().stream())
+                .map(Standing.OpenTransaction::ended)
                 .toArray(CompletableFuture[]::new));
     }
 
