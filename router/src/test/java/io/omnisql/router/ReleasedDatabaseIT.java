@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The nodes and a router of the first release with sharding write a sharded database, and the current programs take it over. */
 @Tag("long")
 @NeedsPostgres17
+@Tag("full")
 class ReleasedDatabaseIT {
     private static final String ROWS =
             "SELECT a::text FROM account a UNION ALL SELECT p::text FROM payments p UNION ALL SELECT c::text FROM currency c ORDER BY 1";

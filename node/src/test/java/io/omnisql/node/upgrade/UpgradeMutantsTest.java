@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Mutation tests: each mutant breaks one rule of the upgrade in the real source, and the simulation must detect it. */
 @Tag("long")
+@Tag("full")
 class UpgradeMutantsTest {
     /** Most mutants need fewer than a hundred seeds, the rarest several hundred. */
     private static final int SEEDS_MAX = 3_000;

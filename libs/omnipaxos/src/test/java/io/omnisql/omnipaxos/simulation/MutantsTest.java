@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * with an F repeat known faults of other implementations, see src/test/known-faults.md.
  */
 @Tag("long")
+@Tag("full")
 class MutantsTest {
     /** Some mutants need about 100 seeds on average; no commit may miss them by chance. */
     private static final int SEEDS_MAX = 3_000;

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Mutation tests: each mutant breaks one rule of replication in the real source, and the simulation must detect it. */
 @Tag("long")
+@Tag("full")
 class MutantsTest {
     /** Most mutants need fewer than twenty seeds, the rarest one or two hundred. */
     private static final int SEEDS_MAX = 2_000;
