@@ -250,7 +250,9 @@ final class ScriptedCluster implements AutoCloseable {
 
     /** The log gets a commit. */
     void logCommit() {
-        history.committed(++leadersIndex);
+        long index = leadersIndex + 1;
+        leadersIndex = index;
+        history.committed(index);
     }
 
     /** Closes the follower's connections to the leader, whose term goes on. */

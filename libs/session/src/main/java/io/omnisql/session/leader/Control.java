@@ -178,12 +178,7 @@ public sealed interface Control {
                                 .appendByte(bits(takesClaims, awaitsSurvey));
                     case Surveyed(boolean listens) -> out.appendByte((byte) 'u').appendByte(bits(listens));
                     case Heard(long index) -> out.appendByte((byte) 'h').appendLong(index);
-                    case Reclaim(var claim) ->
-                        out.appendByte((byte) 'r')
-                                .appendLong(claim.term())
-                                .appendLong(claim.aliveIndex())
-                                .appendLong(claim.heardIndex())
-                                .appendInt(claim.processId());
+                    case Reclaim(Claim claim) -> append(out.appendByte((byte) 'r'), claim);
                     case Reclaimed() -> out.appendByte((byte) 'R');
                     case Lost(boolean hadNoEffect, boolean isStalled, Parting parting, Buffer answer) ->
                         out.appendByte((byte) 'l')
@@ -237,6 +232,13 @@ public sealed interface Control {
             case 'w' -> new PlaceWanted(Duration.ofMillis(in.getLong(at)));
             default -> throw new ProtocolViolation("unknown control message from the other node");
         };
+    }
+
+    private static Buffer append(Buffer out, Claim claim) {
+        return out.appendLong(claim.term())
+                .appendLong(claim.aliveIndex())
+                .appendLong(claim.heardIndex())
+                .appendInt(claim.processId());
     }
 
     private static Parting parting(Buffer lost) {
