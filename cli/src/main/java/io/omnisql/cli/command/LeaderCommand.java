@@ -80,7 +80,7 @@ final class LeaderCommand implements Runnable {
     }
 
     /** The node waits only for a few seconds at a time. */
-    private static long repeat(LongSupplier handOver, long deadlineNanos) {
+    static long repeat(LongSupplier handOver, long deadlineNanos) {
         while (true) {
             try {
                 return handOver.getAsLong();

@@ -166,7 +166,9 @@ public final class PgServer implements ClientSessions {
 
     private void awaitClaims(long term, CompletableFuture<Void> ended) {
         CompletableFuture<Void> change = nextChange.get();
-        if (shared.servers().at(Site.LEADER) instanceof Server.OfTerm known
+        if (registry.all().isEmpty()) { // A node that is still catching up must not hold up the term.
+            ended.complete(null);
+        } else if (shared.servers().at(Site.LEADER) instanceof Server.OfTerm known
                 && known.term().id() == term) {
             var _ = registry.ask(_ -> true, Session::claimEnded).onComplete(_ -> ended.complete(null));
         } else if (!ended.isDone()) {

@@ -2,6 +2,7 @@ package io.omnisql.node.cluster;
 
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.omnisql.node.cluster.campaign.feature.Clients;
@@ -10,8 +11,10 @@ import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,8 @@ class LocksIT {
             contenders.awaitProgress();
             assertThat(contenders.errors()).as("errors of handovers").isEmpty();
 
+            migrationDelaysAHandoverUnlessItIsForced(cluster);
+
             for (int fault = 0; fault < FAULTS; fault++) {
                 inject(fault, cluster, random);
                 cluster.recover();
@@ -50,6 +55,22 @@ class LocksIT {
             contenders.settle(cluster);
             contenders.check(cluster);
         }
+    }
+
+    private static void migrationDelaysAHandoverUnlessItIsForced(TestCluster cluster) throws SQLException {
+        TestNode leader = cluster.leader();
+        try (Connection migration = cluster.node(11)
+                .connect(TestCluster.ROLE, TestCluster.DATABASE, Map.of("ApplicationName", "migration"))) {
+            TestCluster.execute(migration, "BEGIN", "CREATE TABLE added ()");
+
+            assertThat(leader.order("/admin/v1/leadership", "{}").body()).contains("open_work", "migration");
+            assertThat(leader.order("/admin/v1/leadership", "{\"force\": true}").statusCode())
+                    .isEqualTo(200);
+
+            assertThatThrownBy(() -> TestCluster.execute(migration, "COMMIT"))
+                    .hasFieldOrPropertyWithValue("SQLState", "40001");
+        }
+        cluster.recover();
     }
 
     private static void inject(int fault, TestCluster cluster, Random random) {

@@ -30,6 +30,7 @@ class CallDispatcherTest {
                         "CONSOLE_REPORT=1",
                         "BACKUP=2",
                         "DAMAGE=3",
+                        "CLAIMS=67",
                         "INSIGHTS=73",
                         "LIMIT=76",
                         "PREWARM=80",
