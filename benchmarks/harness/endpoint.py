@@ -71,7 +71,9 @@ class Dialogue:
         """Waits for the next line."""
         assert self.process.stdout
         while b"\n" not in self._unread:
-            is_readable = select.select([self.process.stdout], [], [], RUN_SECONDS_MAX)[0]
+            output = select.poll()  # select() takes no descriptor above 1023.
+            output.register(self.process.stdout, select.POLLIN)
+            is_readable = output.poll(1000 * RUN_SECONDS_MAX)
             more = self.process.stdout.read(65536) if is_readable else b""
             if not more:
                 raise Failure(f"{self.log.stem} has not answered: {tail(self.log)}")
