@@ -94,7 +94,7 @@ public final class Errors {
     public static final SqlError LOCK_OF_OTHER_LOST = SqlError.withHint(
             SqlState.ADMIN_SHUTDOWN,
             "terminating connection: another session of this role and address has lost its advisory locks with their server",
-            "Connect again, and take the locks anew.");
+            "Reconnect, and take the locks again.");
     public static final SqlError SESSION_NOT_CHANGED = SqlError.withHint(
             SqlState.WARNING,
             "this is the first result of the idempotency key, so changes of the session were not made again",

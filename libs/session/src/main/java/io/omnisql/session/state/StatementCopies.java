@@ -146,7 +146,7 @@ public final class StatementCopies {
         }
     }
 
-    /** An unknown part of it has run there, and no rollback drops a prepared statement. The next request gets them anew. */
+    /** An unknown part of it has run there, and no rollback drops a prepared statement. The next request prepares them again. */
     public void replayFailed(Target target, BlockJournal journal) {
         journal.statementsBefore().keySet().forEach(name -> target.statements().put(name, Prepared.OBSOLETE));
         isComplete = false;

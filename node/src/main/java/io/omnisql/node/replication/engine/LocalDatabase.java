@@ -523,6 +523,11 @@ final class LocalDatabase implements Database {
         foundSequences.set(SequenceValues.find(server.queries()));
     }
 
+    /** The stop does not follow, so a later one must find the sequences of its own time. */
+    void forgetSequences() {
+        foundSequences.set(null);
+    }
+
     /** Gives the transactions that cannot continue this long, and ends all sessions. The term must end afterwards. */
     void dismissClients(Primary leaving, Duration patience) {
         ClientSessions sessions = listener.sessions();

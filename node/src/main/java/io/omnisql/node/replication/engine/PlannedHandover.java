@@ -71,6 +71,7 @@ final class PlannedHandover {
                     LOG.infof("The handover has not begun: cause=%s", e.getMessage());
                 } finally {
                     running.cancelShutdown();
+                    database.forgetSequences();
                     delays = List.of();
                     request.set(null);
                 }

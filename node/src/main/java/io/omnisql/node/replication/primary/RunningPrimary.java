@@ -127,7 +127,7 @@ public final class RunningPrimary implements AutoCloseable {
         return preparation.copy();
     }
 
-    /** The primary goes on after all. A later stop is prepared anew. */
+    /** The primary goes on after all. A later stop is prepared again. */
     public synchronized void cancelShutdown() {
         preparation = preparation == null || preparation.isDone() ? null : preparation;
     }

@@ -28,7 +28,7 @@ import org.postgresql.PGNotification;
 
 /**
  * Ten clients compete for an advisory lock, and ten for a row lock, while two listen to numbered notifications. A counter outside the database
- * shows whether two holders have overlapped. A client with an error starts anew, and its turn does not count.
+ * shows whether two holders have overlapped. A client with an error reconnects, and its turn does not count.
  */
 public final class Contenders implements Feature {
     private static final int CLIENTS = 10;
